@@ -9,10 +9,16 @@ struct BrowsedDataset: Sendable {
     let codeLists: [FieldID: PublishedDataset]
     /// The node knows `fold` and groups. Nodes before release 0.4.0 do not.
     let canOrderAndGroup: Bool
+    /// The node has `Feature.questions`: words, the key in filters, orders without an index, and groups of any text.
+    let hasQuestions: Bool
 
-    init(_ dataset: PublishedDataset, of catalogue: OpenCatalogue, canOrderAndGroup: Bool = true) {
+    init(
+        _ dataset: PublishedDataset, of catalogue: OpenCatalogue, canOrderAndGroup: Bool = true,
+        hasQuestions: Bool = true
+    ) {
         published = dataset
         self.canOrderAndGroup = canOrderAndGroup
+        self.hasQuestions = canOrderAndGroup && hasQuestions
         codeLists = dataset.schema.fields.reduce(into: [:]) { lists, field in
             lists[field.id] = field.codeList.flatMap { id in catalogue.datasets.first { $0.id == id } }
         }
@@ -23,7 +29,28 @@ struct BrowsedDataset: Sendable {
     /// The address of its page without base and language.
     var path: String { "/datasets/\(published.code)" }
 
-    /// The fields whose values are counted and offered as filters.
+    /// The key as a column of filters and orders.
+    var key: FieldDefinition {
+        FieldDefinition(
+            id: KeyColumn.id, name: KeyColumn.name(published.keyName, beside: published.schema),
+            title: published.shownKeyTitle, kind: .string, scale: 0, sensitivity: .public)
+    }
+
+    /// The columns that a condition or an order can name.
+    var compared: [FieldDefinition] { hasQuestions ? fields + [key] : fields }
+
+    /// The comparisons that the node knows.
+    var operators: [ColumnCondition.Operator] {
+        ColumnCondition.Operator.allCases.filter { canOrderAndGroup && (hasQuestions || !$0.takesWords) }
+    }
+
+    /// The columns in which the search looks for words.
+    var worded: [FieldDefinition] { Array(searched.prefix(Limits.filterWordColumns - 1)) + [key] }
+
+    /// The fields whose values are counted on request.
+    var counted: [FieldDefinition] { hasQuestions ? fields.filter(\.kind.isCounted) : filtered }
+
+    /// The fields whose values are always counted and offered as filters.
     var filtered: [FieldDefinition] {
         canOrderAndGroup ? fields.filter { $0.kind == .bool || codeLists[$0.id] != nil } : []
     }
@@ -39,10 +66,22 @@ struct BrowsedDataset: Sendable {
     }
 
     /// The column by which an index sorts this field; nil without one. Folded text comes nearest to the alphabet.
-    func order(by field: FieldDefinition) -> String? {
+    func indexedOrder(by field: FieldDefinition) -> String? {
         guard canOrderAndGroup else { return nil }
         return [Column(field.id, isFolded: true).text(field.name), field.name].first(where: published.orders.contains)
     }
+
+    /// The column by which the node can sort this field, at least in a small dataset.
+    func order(by field: FieldDefinition) -> String? {
+        if let indexed = indexedOrder(by: field) { return indexed }
+        guard hasQuestions, field.kind != .bytes, field.kind != .list else { return nil }
+        return field.kind == .string && field.id != KeyColumn.id ? "fold(\(field.name))" : field.name
+    }
+}
+
+extension ValueKind {
+    /// Whether a count can group by a field of this kind.
+    var isCounted: Bool { self == .bool || self == .string || self == .int64 || self == .date }
 }
 
 extension PublishedDataset {

@@ -17,11 +17,13 @@ extension DatasetPages {
             example(words.apiPages, words.apiPagesText, "/records", "limit=100"),
             example(words.apiRecord, words.apiRecordText, "/records/KEY"),
         ]
-        let search = dataset.searched.first.map { "fold(\($0.name)) STARTS WITH 'a'" }
+        let search = dataset.searched.first.map {
+            dataset.hasQuestions ? "\($0.name) CONTAINS WORDS 'an'" : "fold(\($0.name)) STARTS WITH 'a'"
+        }
         if let condition = search ?? dataset.fields.first.map({ "\($0.name) IS NOT NULL" }) {
             examples.append(example(words.apiSearch, words.apiSearchText, "/records", "where=\(condition)"))
         }
-        let orders = dataset.fields.compactMap(dataset.order)
+        let orders = dataset.fields.compactMap(dataset.indexedOrder)
         if let order = orders.first {
             let text = "\(words.apiSortText) \(orders.joined(separator: ", "))."
             examples.append(example(words.apiSort, text, "/records", "order=\(order) DESC"))

@@ -5,11 +5,11 @@ import Reports
 /// The values of a field with their counts: the most frequent beside the table, and all on a page of their own.
 extension DatasetPages {
     func filters(_ listing: RecordListing) -> HTML {
-        guard !listing.filters.isEmpty else { return "" }
+        guard !dataset.counted.isEmpty else { return "" }
         let choice = listing.choice
         let sections: [HTML] = listing.filters.map { counts in
             let values = counts.frequent(with: choice.value(of: counts.field))
-            let page = "\(address)/values/\(counts.field.name)\(choice.firstPage.parameters(of: dataset).query)"
+            let page = valuesAddress(counts.field, choice)
             let all: HTML =
                 "<p><a href=\"\(page)\" rel=\"nofollow\">\(words.allValues(counts.tally.groups.count))</a></p>"
             let more: HTML = counts.tally.groups.count > values.count ? all : ""
@@ -19,7 +19,20 @@ extension DatasetPages {
 
                 """
         }
-        return "<aside aria-labelledby=\"filters\"><h2 id=\"filters\">\(words.filters)</h2>\n\(sections)</aside>"
+        let others: [FieldDefinition] = dataset.counted.filter { field in
+            !listing.filters.contains { $0.field.id == field.id }
+        }
+        let links: [HTML] = others.map {
+            "<li><a href=\"\(valuesAddress($0, choice))\" rel=\"nofollow\">\(isolated: $0.shownTitle)</a></li>\n"
+        }
+        let counts: HTML =
+            links.isEmpty ? "" : "<section><h3>\(words.countBy)</h3><ul class=\"counted\">\(links)</ul></section>"
+        return
+            "<aside aria-labelledby=\"filters\"><h2 id=\"filters\">\(words.filters)</h2>\n\(sections)\(counts)</aside>"
+    }
+
+    private func valuesAddress(_ field: FieldDefinition, _ choice: RecordChoice) -> String {
+        "\(address)/values/\(field.name)\(choice.firstPage.parameters(of: dataset).query)"
     }
 
     /// - Parameter values: those of this page by code, after the first `choice.seen`.
@@ -28,6 +41,7 @@ extension DatasetPages {
         let path = "/values/" + field.name
         // Only the names of one page are read, so a longer list stays in the order of its codes.
         let byName = values.map { (Fold.text(names.name(of: $0, in: field) ?? $0), $0) }.sorted { $0 < $1 }.map(\.1)
+        let ordered: [String] = values.count == all && field.kind == .string ? byName : values
         func button(_ text: String, seen: UInt64) -> HTML {
             var other = choice
             other.seen = seen
@@ -45,7 +59,7 @@ extension DatasetPages {
             <p class="kind">\(words.filters)</p>
             <h1>\(isolated: field.shownTitle) <small>(\(words.number(UInt64(all))))</small></h1>
             \(conditions(choice, names))\(unfinished)
-            <div class="values">\(bars(values.count == all ? byName : values, of: counts, choice, names))</div>
+            <div class="values">\(bars(ordered, of: counts, choice, names))</div>
             <p class="pager">\(back)\(more)\(link(to: choice.firstPage, "", "\(words.backToRecords)"))</p>
             """)
     }
@@ -60,7 +74,7 @@ extension DatasetPages {
     /// A value of a filter for people.
     func label(_ value: String, of field: FieldDefinition, _ names: CodeNames) -> HTML {
         if value.isEmpty { return "\(words.empty)" }
-        return field.kind == .bool ? "\(value == "true" ? words.yes : words.no)" : named(value, in: field, names)
+        return named(TypedValue.shown(value, of: field, in: language), in: field, names)
     }
 
     /// Each value is a link that chooses it; the chosen one's link removes the filter. A bar's length is an attribute,

@@ -7,8 +7,9 @@ extension DatasetPages {
     func records(_ listing: RecordListing) -> HTML {
         let choice = listing.choice
         let title = choice.isNarrowed ? words.chosenRecords : words.allRecords
-        let jump: HTML = listing.filters.isEmpty ? "" : "<a href=\"#filters\">\(words.filters)</a> "
+        let jump: HTML = dataset.counted.isEmpty ? "" : "<a href=\"#filters\">\(words.filters)</a> "
         let unfinished: HTML = listing.isCounted ? "" : countNotice(at: "/records", choice)
+        let widened: HTML = listing.isByWords ? "<p class=\"notice\">\(words.foundByWords)</p>" : ""
         let json = "\(site.base.text)/v1/datasets/\(dataset.published.code)/records\(choice.apiParameters.query)"
         return site.page(
             title: "\(title) – \(name)", path: dataset.path + "/records", query: choice.parameters(of: dataset).query,
@@ -16,7 +17,8 @@ extension DatasetPages {
             """
             <h1>\(isolated: name) <small>\(title)</small></h1>
             \(searchForm(choice))
-            \(conditions(choice, listing.names))\(unfinished)
+            \(conditionForm(choice))
+            \(conditions(choice, listing.names))\(widened)\(unfinished)
             <p class="jump">\(jump)<a href="#download">\(words.download)</a></p>
             <div class="browse"><div class="found">
             \(table(listing))
@@ -28,28 +30,6 @@ extension DatasetPages {
             """)
     }
 
-    /// The search form, which keeps the filters and the order. Empty where the node cannot search.
-    func searchForm(_ choice: RecordChoice) -> HTML {
-        guard dataset.canOrderAndGroup else { return "" }
-        let key = (name: dataset.published.keyName, title: "\(dataset.published.shownKeyTitle) (\(words.key))")
-        let options: [HTML] = (dataset.searched.map { (name: $0.name, title: $0.shownTitle) } + [key]).map {
-            let selected: HTML = $0.name == choice.searched?.name ?? key.name ? " selected" : ""
-            return "<option value=\"\($0.name)\"\(selected)>\($0.title)</option>"
-        }
-        let kept: [HTML] = choice.withoutText.parameters(of: dataset).map {
-            "<input type=\"hidden\" name=\"\($0.name)\" value=\"\($0.value)\">"
-        }
-        return """
-            <form role="search" class="fields" action="\(address)/records" method="get">
-            <p><label for="in">\(words.searchIn)</label><select id="in" name="in">\(options)</select></p>
-            <p class="text"><label for="q">\(words.beginsWith)</label>\
-            <input type="search" id="q" name="q" value="\(choice.text)" maxlength="160" aria-describedby="hint"></p>
-            <button>\(words.searchButton)</button>\(kept)
-            <p id="hint" class="soft">\(words.beginningHint)</p>
-            </form>
-            """
-    }
-
     /// What narrows the table, each with a link that removes it.
     func conditions(_ choice: RecordChoice, _ names: CodeNames) -> HTML {
         var parts: [(text: HTML, without: RecordChoice)] = choice.filters.map {
@@ -58,9 +38,21 @@ extension DatasetPages {
                 choice.filtering($0.field, by: nil)
             )
         }
+        for condition in choice.conditions {
+            let column: FieldDefinition = condition.column
+            let values: [String] = condition.values.map { TypedValue.shown($0, of: column, in: language) }
+            let operand: HTML = values.isEmpty ? "" : " \(isolated: values.joined(separator: "; "))"
+            let text: HTML = "\(isolated: column.shownTitle) \(words.phrase(condition.comparison))\(operand)"
+            parts.append((text, choice.without(condition)))
+        }
         if !choice.text.isEmpty {
-            let title = choice.searched?.shownTitle ?? dataset.published.shownKeyTitle
-            parts.insert(("\(isolated: title): “\(isolated: choice.text)…”", choice.withoutText), at: 0)
+            let text: HTML =
+                switch choice.searched {
+                case .words: "“\(isolated: choice.text)”"
+                case .beginning(let field): "\(isolated: field.shownTitle): “\(isolated: choice.text)…”"
+                case .keyPrefix: "\(isolated: dataset.published.shownKeyTitle): “\(isolated: choice.text)…”"
+                }
+            parts.insert((text, choice.withoutText), at: 0)
         }
         guard !parts.isEmpty else { return "" }
         let items: [HTML] = parts.map {
@@ -115,6 +107,18 @@ extension DatasetPages {
     var wrongChoice: HTML {
         let way = link(to: RecordChoice(of: dataset), "", "\(words.allRecords)")
         return site.message(words.wrongChoice, words.wrongChoiceText, way: way, in: language)
+    }
+
+    /// The page for an order that needs an index.
+    func unsorted(_ choice: RecordChoice) -> HTML {
+        let way = link(to: choice.sorted(nil), "", "\(words.backToRecords)")
+        return site.message(words.unsorted, words.unsortedText, way: way, in: language)
+    }
+
+    /// The page for a count by a field with too many values.
+    func uncounted(_ field: FieldDefinition, _ choice: RecordChoice) -> HTML {
+        let way = link(to: choice.firstPage, "", "\(words.backToRecords)")
+        return site.message(field.shownTitle, words.tooManyValues, way: way, in: language)
     }
 
     /// The page for a page token that the node no longer takes.

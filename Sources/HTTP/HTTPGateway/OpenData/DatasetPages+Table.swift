@@ -35,23 +35,32 @@ extension DatasetPages {
         return """
             <div class="pager"><p class="rows" id="rows">\(shown)</p> \(firstPageLink(choice))</div>
             <div class="wide" role="region" aria-labelledby="rows" tabindex="0"><table>
-            <thead><tr>\(keyHeading(choice))\(dataset.fields.map { heading(of: $0, choice) })</tr></thead>
+            <thead><tr>\(keyHeading(listing))\(dataset.fields.map { heading(of: $0, listing) })</tr></thead>
             <tbody>\(rows)</tbody></table></div>
             \(pager(listing))
             """
     }
 
-    private func keyHeading(_ choice: RecordChoice) -> HTML {
-        let title: HTML = "\(isolated: dataset.published.shownKeyTitle)"
-        guard choice.sort != nil else { return "<th scope=\"col\" aria-sort=\"ascending\">\(title)</th>" }
-        return "<th scope=\"col\">\(sortLink(title, "↕", to: choice.sorted(nil)))</th>"
+    private func keyHeading(_ listing: RecordListing) -> HTML {
+        let (choice, key) = (listing.choice, dataset.key)
+        let title: HTML = "\(isolated: key.title)"
+        guard let sort = choice.sort else {
+            let reversed = choice.sorted(.init(field: key, column: key.name, isDescending: true))
+            let content: HTML = listing.isSmall ? sortLink(title, "↑", to: reversed) : title
+            return "<th scope=\"col\" aria-sort=\"ascending\">\(content)</th>"
+        }
+        let isReversed: Bool = sort.field.id == key.id
+        let state: HTML = isReversed ? " aria-sort=\"descending\"" : ""
+        return "<th scope=\"col\"\(state)>\(sortLink(title, isReversed ? "↓" : "↕", to: choice.sorted(nil)))</th>"
     }
 
-    private func heading(of field: FieldDefinition, _ choice: RecordChoice) -> HTML {
+    private func heading(of field: FieldDefinition, _ listing: RecordListing) -> HTML {
+        let choice: RecordChoice = listing.choice
         let title: HTML = "\(isolated: field.shownTitle)"
         let start: HTML = field.kind.isNumber ? "<th scope=\"col\" class=\"number\"" : "<th scope=\"col\""
-        guard let column = dataset.order(by: field) else { return "\(start)>\(title)</th>" }
         let current = choice.sort?.field.id == field.id ? choice.sort : nil
+        let offered: String? = listing.isSmall ? dataset.order(by: field) : dataset.indexedOrder(by: field)
+        guard let column = offered ?? current?.column else { return "\(start)>\(title)</th>" }
         let other = choice.sorted(.init(field: field, column: column, isDescending: current?.isDescending == false))
         guard let current else { return "\(start)>\(sortLink(title, "↕", to: other))</th>" }
         let (state, arrow) = current.isDescending ? ("descending", "↓") : ("ascending", "↑")

@@ -21,13 +21,25 @@ struct DatasetReader {
             fields: fields, consistency: caller.consistency, deadline: .milliseconds(source.bounds.answerMilliseconds))
     }
 
-    /// A page of the table with its total, and with the counts of these fields.
+    /// A page of the table with its total, and with the counts of its filters if asked.
     mutating func listing(
-        _ choice: RecordChoice, size: Int, filters: [FieldDefinition]
+        _ choice: RecordChoice, size: Int, hasFilters: Bool
     ) async throws(Problem) -> RecordListing {
         var listing = RecordListing(choice: choice, found: try await records(choice, size: size))
-        for field in filters { listing.filters.append(await counts(of: field, choice)) }
+        if choice.isFirstPage, listing.found.records.isEmpty, listing.found.ending == .last,
+            let wider = choice.byWords(dataset)
+        {
+            let found: FoundRecords = try await records(wider, size: size)
+            if !found.records.isEmpty || found.ending != .last {
+                listing = RecordListing(choice: wider, found: found, isByWords: true)
+            }
+        }
+        if hasFilters {
+            for field in dataset.filtered { listing.filters.append(await counts(of: field, listing.choice)) }
+        }
         listing.total = await total(of: listing)
+        listing.isSmall = await isSmall()
+        if hasFilters, listing.isSmall { await addTextFilters(to: &listing) }
         let offered = listing.filters.flatMap { counts in
             counts.frequent(with: nil).map { RecordChoice.Filter(field: counts.field, value: $0) }
         }
@@ -77,7 +89,32 @@ struct DatasetReader {
     // MARK: Counts
 
     mutating func counts(of field: FieldDefinition, _ choice: RecordChoice) async -> FieldCounts {
-        FieldCounts(field: field, tally: await tally(choice.filtering(field, by: nil), by: field.name))
+        FieldCounts(field: field, tally: await tally(choice.filtering(field, by: nil), by: field))
+    }
+
+    /// Whether the node sorts and groups the whole dataset without an index. False while its size is not known.
+    private mutating func isSmall() async -> Bool {
+        guard dataset.hasQuestions else { return false }
+        if let figures = dataset.published.figures { return figures.records <= Limits.webSmallRecords }
+        let all: Tally = await tally(RecordChoice(of: dataset), by: nil) { $0.records > Limits.webSmallRecords }
+        return all.isComplete && all.records <= Limits.webSmallRecords
+    }
+
+    /// Adds the text fields with a few values that repeat. The whole dataset decides, so that filters do not come and
+    /// go with the choice.
+    private mutating func addTextFilters(to listing: inout RecordListing) async {
+        func values(_ tally: Tally) -> Int { tally.groups.count - (tally.groups[""] == nil ? 0 : 1) }
+        let few: ClosedRange<Int> = Limits.webTextFilterValues
+        for field in dataset.searched {
+            let all: Tally = await tally(RecordChoice(of: dataset), by: field) { values($0) > few.upperBound }
+            if !all.isComplete, values(all) <= few.upperBound { listing.hasAllFilters = false }
+            guard all.isComplete, few.contains(values(all)),
+                all.groups.contains(where: { !$0.key.isEmpty && $0.value > 1 })
+            else { continue }
+            let chosen: FieldCounts = await counts(of: field, listing.choice)
+            if !chosen.tally.isRefused { listing.filters.append(chosen) }
+        }
+        listing.filters.sort { $0.field.id < $1.field.id }
     }
 
     /// The number of selected records. It is counted only if the table, the dataset's statistics and the filters'
@@ -92,7 +129,7 @@ struct DatasetReader {
             let records = choice.value(of: counts.field).map { counts.tally.groups[$0] ?? 0 } ?? counts.tally.records
             total = RecordCount(records: records, isComplete: counts.tally.isComplete)
         } else {
-            let tally = await tally(choice.firstPage, by: "")
+            let tally = await tally(choice.firstPage, by: nil)
             total = RecordCount(records: tally.records, isComplete: tally.isComplete)
         }
         // A kept count is older than the table.
@@ -101,16 +138,30 @@ struct DatasetReader {
     }
 
     /// Goes on with a count as far as the page's steps reach. A page is of use without it, so a failure only stops it.
-    private mutating func tally(_ choice: RecordChoice, by group: String) async -> Tally {
+    private mutating func tally(
+        _ choice: RecordChoice, by field: FieldDefinition?, until isEnough: (Tally) -> Bool = { _ in false }
+    ) async -> Tally {
+        let group: String = field?.name ?? ""
+        let isBounded: Bool = field.map { !dataset.filtered.contains($0) } ?? false
         let (selection, id) = (choice.selection, dataset.published.id)
         let key = KeptCounts.Key(
             dataset: id, policy: dataset.published.policy, prefix: selection.prefix, filter: selection.filter,
             group: group)
         var tally = source.counts.tally(of: key)
-        while !tally.isComplete, takeCountStep() {
-            let step = try? await caller.countStep(id, selection, group: group, tally.token, options())
-            guard let step else { break }
-            tally.add(step)
+        while !tally.isComplete, !isEnough(tally), takeCountStep() {
+            do throws(KhoError) {
+                tally.add(try await caller.countStep(id, selection, group: group, tally.token, options()))
+            } catch {
+                guard isBounded, caller.problem(error).number == ErrorCode.invalidRequest.rawValue else { break }
+                tally = .refused
+            }
+            // A node bounds the values of one step. Each value must also fit into an address.
+            if isBounded,
+                tally.groups.keys.count(where: { !$0.isEmpty }) > Limits.webListedValues
+                    || tally.groups.keys.contains(where: { $0.utf8.count > Limits.recordKeyBytes })
+            {
+                tally = .refused
+            }
             source.counts.keep(tally, of: key)
         }
         return tally

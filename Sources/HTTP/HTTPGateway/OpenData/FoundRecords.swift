@@ -56,6 +56,12 @@ struct FieldCounts: Sendable {
     let field: FieldDefinition
     let tally: Tally
 
+    /// All values, ascending.
+    var values: [String] {
+        guard field.kind == .int64 else { return tally.groups.keys.sorted() }
+        return tally.groups.keys.sorted { (Int64($0) ?? .min) < (Int64($1) ?? .min) }
+    }
+
     /// The most frequent values, and the chosen one in any case.
     func frequent(with chosen: String?) -> [String] {
         let sorted = tally.groups.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
@@ -71,6 +77,12 @@ struct RecordListing: Sendable {
     var total = RecordCount(records: 0)
     var filters: [FieldCounts] = []
     var names = CodeNames()
+    /// Whether the dataset is small enough to be sorted without an index.
+    var isSmall = false
+    /// Whether all text fields have been tried as filters.
+    var hasAllFilters = true
+    /// Whether these are the records with the words of a search whose beginning no value has.
+    var isByWords = false
 
-    var isCounted: Bool { total.isComplete && filters.allSatisfy(\.tally.isComplete) }
+    var isCounted: Bool { hasAllFilters && total.isComplete && filters.allSatisfy(\.tally.isComplete) }
 }

@@ -10,6 +10,10 @@ struct Tally: Equatable, Sendable {
     /// The token with which the next step continues.
     var token: [UInt8] = []
     var steps = 0
+    /// The field has too many values, or too long ones. The count is then complete, and has no numbers.
+    var isRefused = false
+
+    static let refused = Tally(steps: 1, isRefused: true)
 
     var isComplete: Bool { steps > 0 && token.isEmpty }
 

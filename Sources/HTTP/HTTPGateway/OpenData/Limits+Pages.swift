@@ -8,6 +8,12 @@ extension Limits {
     static let webCellBytes = 200
     /// Values of one filter beside a table, and on one page of all its values.
     static let webFilterValues = 8, webListedValues = 1_000
+    /// Records of a dataset up to which every column sorts, and text fields are tried as filters.
+    static let webSmallRecords: UInt64 = 100_000
+    /// Values of a text field that make it a filter.
+    static let webTextFilterValues: ClosedRange<Int> = 2...30
+    /// Conditions of one table. With the search they stay within a filter's 8 terms of words.
+    static let webConditions = 7
     /// Counts that are kept, and the groups that they have together: some 10 MB.
     static let webKeptCounts = 512, webKeptGroups = 131_072
     /// Milliseconds for which a count is kept after its last step.

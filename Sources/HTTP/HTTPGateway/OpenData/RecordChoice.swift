@@ -1,37 +1,65 @@
 import Core
 import KhoClient
+import Localization
 import Records
 
 /// Which records a visitor has chosen, in which order, and where the page begins. All of it is in the page's address:
 ///
-///     ?q=nguyen&in=name&f.commune=07201&sort=-licence_date&after=KEY&token=…&seen=50
+///     ?q=nguyen&f.commune=07201&ge.staff=10&sort=-licence_date&after=KEY&token=…&seen=50
 struct RecordChoice: Equatable, Sendable {
-    /// Records with one value of a truth value or a code.
+    /// Records with one value of a counted field.
     struct Filter: Equatable, Sendable {
         let field: FieldDefinition
-        /// `true`, `false` or a code; empty for null.
+        /// The value in Kho's own notation; empty for null and for the empty text.
         let value: String
 
-        static func text(of value: Value?) -> String {
-            switch value {
-            case .bool(let flag)?: "\(flag)"
-            case .string(let code)?: code
-            default: ""
+        static func text(of value: Value?) -> String { value?.text ?? "" }
+
+        var term: String {
+            value.isEmpty
+                ? ColumnCondition.isEmpty(field) : "\(field.name) = \(TypedValue.literals(value, of: field.kind).first)"
+        }
+    }
+
+    /// Where the search looks.
+    enum Scope: Equatable, Sendable {
+        /// For words in these columns.
+        case words([String])
+        case beginning(FieldDefinition)
+        case keyPrefix
+
+        /// The parameter `in`.
+        func name(in dataset: BrowsedDataset) -> String {
+            switch self {
+            case .words: ""
+            case .beginning(let field): field.name
+            case .keyPrefix: dataset.published.keyName
             }
         }
     }
 
+    /// What the form for a further condition has sent.
+    struct Draft: Equatable, Sendable {
+        var column = ""
+        var comparison = ""
+        var value = ""
+    }
+
     struct Sort: Equatable, Sendable {
         let field: FieldDefinition
-        /// The column as the dataset's summary names it.
+        /// The column as an order names it.
         let column: String
         let isDescending: Bool
     }
 
-    /// What the searched field begins with; empty for no search.
+    /// What is searched for; empty for no search.
     var text = ""
-    /// The searched field; nil for the key.
-    var searched: FieldDefinition?
+    var searched: Scope
+    private(set) var conditions: [ColumnCondition] = []
+    /// The condition that was refused; empty if none was.
+    private(set) var draft = Draft()
+    /// Why the draft or the search was refused. Such a choice is not sent to a node.
+    private(set) var failure: ColumnCondition.Failure?
     /// The filters in the order of the fields, so that one choice has one address.
     private(set) var filters: [Filter] = []
     var sort: Sort?
@@ -43,34 +71,57 @@ struct RecordChoice: Equatable, Sendable {
     var seen: UInt64 = 0
 
     /// All records from the first on.
-    init(of dataset: BrowsedDataset) { searched = dataset.searched.first }
+    init(of dataset: BrowsedDataset) {
+        searched = dataset.searched.first.map { Scope.beginning($0) } ?? .keyPrefix
+        if dataset.hasQuestions { searched = .words(dataset.worded.map(\.name)) }
+    }
 
     /// Parses a page's query. Returns nil if the parameters ask for what the dataset does not offer. A hidden field is
     /// an unknown one.
-    init?(_ query: [RequestTarget.Parameter], of dataset: BrowsedDataset) {
+    init?(_ query: [RequestTarget.Parameter], of dataset: BrowsedDataset, in language: Language = .english) {
         self.init(of: dataset)
         for parameter in query {
             guard take(parameter.name, TextRules.normalised(parameter.value), dataset) else { return nil }
         }
-        let textBytes = searched == nil ? Limits.recordKeyBytes : Limits.webQuestionBytes
+        let textBytes = searched == .keyPrefix ? Limits.recordKeyBytes : Limits.webQuestionBytes
         guard text.utf8.count <= textBytes, after.utf8.count <= Limits.recordKeyBytes, sort == nil || after.isEmpty
         else { return nil }
+        if !draft.column.isEmpty, !add(draft, typedIn: language, dataset) { return nil }
+        if failure == nil { draft = Draft() }
+        if case .words = searched, !text.isEmpty, !ColumnCondition.isSearchable(text) { failure = .wordCount }
+    }
+
+    /// Adds a condition, or sets `failure`. Returns false for what no form sends.
+    private mutating func add(_ draft: Draft, typedIn language: Language?, _ dataset: BrowsedDataset) -> Bool {
+        guard let column = dataset.compared.first(where: { $0.name == draft.column }),
+            let comparison = dataset.operators.first(where: { $0.rawValue == draft.comparison }),
+            draft.value.utf8.count <= Limits.webQuestionBytes
+        else { return false }
+        do throws(ColumnCondition.Failure) {
+            let condition = try ColumnCondition(column, comparison, draft.value, typedIn: language)
+            if conditions.contains(condition) { return true }
+            if conditions.count < Limits.webConditions { conditions.append(condition) } else { failure = .tooMany }
+        } catch { failure = error }
+        return true
     }
 
     private mutating func take(_ name: String, _ value: String, _ dataset: BrowsedDataset) -> Bool {
         switch name {
-        case "q":
-            let typed = value.utf8.drop { $0 == 0x20 }.reversed().drop { $0 == 0x20 }.reversed()
-            text = String(decoding: Array(typed), as: UTF8.self)
+        case "q": text = TypedValue.trimmed(value)
         case "in":
-            searched = dataset.searched.first { $0.name == value }
-            return searched != nil || value == dataset.published.keyName
+            guard !value.isEmpty else { break }
+            searched = dataset.searched.first { $0.name == value }.map { Scope.beginning($0) } ?? .keyPrefix
+            return searched != .keyPrefix || value == dataset.published.keyName
+        case "column": draft.column = value
+        case "op": draft.comparison = value
+        case "value": draft.value = value
         case "sort":
             let isDescending = value.utf8.first == UInt8(ascii: "-")
             let name = String(decoding: value.utf8.dropFirst(isDescending ? 1 : 0), as: UTF8.self)
-            guard let field = dataset.published.schema.field(named: name), let column = dataset.order(by: field)
+            guard let field = dataset.compared.first(where: { $0.name == name }), let column = dataset.order(by: field)
             else { return false }
-            sort = Sort(field: field, column: column, isDescending: isDescending)
+            let isUsual: Bool = field.id == KeyColumn.id && !isDescending
+            sort = isUsual ? nil : Sort(field: field, column: column, isDescending: isDescending)
         case "after": after = value
         case "token":
             let digits = Array(value.utf8)
@@ -82,11 +133,14 @@ struct RecordChoice: Equatable, Sendable {
         case _ where name.utf8.starts(with: "f.".utf8):
             let name = String(decoding: name.utf8.dropFirst(2), as: UTF8.self)
             guard let field = dataset.published.schema.field(named: name), value.utf8.count <= Limits.recordKeyBytes,
-                field.kind == .bool ? value.isEmpty || Bool(value) != nil : field.codeList != nil
+                field.kind.isCounted, value.isEmpty || (try? Value(text: value, kind: field.kind))?.text == value
             else { return false }
             set(field, to: value)
-        // Other sites add parameters of their own to links.
-        default: break
+        default:
+            let parts: [String] = name.split(separator: "." as Character, maxSplits: 1).map { String($0) }
+            // Other sites add parameters of their own to links.
+            guard parts.count == 2, ColumnCondition.Operator(rawValue: parts[0]) != nil else { break }
+            return add(Draft(column: parts[1], comparison: parts[0], value: value), typedIn: nil, dataset)
         }
         return true
     }
@@ -127,10 +181,28 @@ struct RecordChoice: Equatable, Sendable {
         return choice
     }
 
+    /// The first page without this condition.
+    func without(_ condition: ColumnCondition) -> RecordChoice {
+        var choice = firstPage
+        choice.conditions.removeAll { $0 == condition }
+        return choice
+    }
+
+    /// The first page of the records that have the words of the search anywhere in the searched field. Nil unless the
+    /// search is for that field's beginning.
+    func byWords(_ dataset: BrowsedDataset) -> RecordChoice? {
+        guard case .beginning(let field) = searched else { return nil }
+        var choice = withoutText
+        choice.searched = RecordChoice(of: dataset).searched
+        let words = Draft(column: field.name, comparison: ColumnCondition.Operator.hasWords.rawValue, value: text)
+        guard choice.add(words, typedIn: nil, dataset), choice.failure == nil else { return nil }
+        return choice
+    }
+
     func value(of field: FieldDefinition) -> String? { filters.first { $0.field.id == field.id }?.value }
 
     /// Whether some records are left out.
-    var isNarrowed: Bool { !text.isEmpty || !filters.isEmpty }
+    var isNarrowed: Bool { !text.isEmpty || !filters.isEmpty || !conditions.isEmpty }
     var isFirstPage: Bool { after.isEmpty && token.isEmpty }
     /// Whether the choice is all records by key. Such a page costs as little as its rows, so crawlers may read it.
     var isPlain: Bool { !isNarrowed && sort == nil && token.isEmpty }
@@ -139,7 +211,7 @@ struct RecordChoice: Equatable, Sendable {
 
     var selection: Selection {
         var query = PageQuery()
-        (query.condition, query.prefix, query.after) = (condition, searched == nil ? text : "", after)
+        (query.condition, query.prefix, query.after) = (condition, searched == .keyPrefix ? text : "", after)
         return query.selection
     }
 
@@ -147,19 +219,16 @@ struct RecordChoice: Equatable, Sendable {
     var order: String { sort.map { $0.column + ($0.isDescending ? " DESC" : "") } ?? "" }
 
     private var condition: String {
-        var terms = filters.map { filter in
-            let literal = filter.field.kind == .bool ? filter.value.uppercased() : Self.literal(filter.value)
-            return filter.field.name + (filter.value.isEmpty ? " IS NULL" : " = " + literal)
+        var terms: [String] = filters.map(\.term) + conditions.map(\.filter)
+        switch searched {
+        case .words(let columns) where !text.isEmpty:
+            let list: String = columns.count == 1 ? columns[0] : "(\(columns.joined(separator: ", ")))"
+            terms.append("\(list) CONTAINS WORDS \(TypedValue.quoted(text))")
+        case .beginning(let field) where !text.isEmpty:
+            terms.append("fold(\(field.name)) STARTS WITH \(TypedValue.quoted(text))")
+        default: break
         }
-        if let searched, !text.isEmpty { terms.append("fold(\(searched.name)) STARTS WITH " + Self.literal(text)) }
         return terms.joined(separator: " AND ")
-    }
-
-    /// Quotes a text for a filter. Works on bytes: a quotation mark with a combining mark after it is one `Character`,
-    /// and still ends a literal.
-    private static func literal(_ text: String) -> String {
-        let quote = UInt8(ascii: "'")
-        return String(decoding: [quote] + text.utf8.flatMap { $0 == quote ? [$0, $0] : [$0] } + [quote], as: UTF8.self)
     }
 
     // MARK: For addresses
@@ -168,8 +237,11 @@ struct RecordChoice: Equatable, Sendable {
     /// parameter.
     func parameters(of dataset: BrowsedDataset) -> [(name: String, value: String)] {
         var all: [(name: String, value: String)] = []
-        if !text.isEmpty { all += [("q", text), ("in", searched?.name ?? dataset.published.keyName)] }
+        let scope: String = searched.name(in: dataset)
+        if !text.isEmpty { all.append(("q", text)) }
+        if !text.isEmpty, !scope.isEmpty { all.append(("in", scope)) }
         all += filters.map { ("f." + $0.field.name, $0.value) }
+        all += conditions.map(\.parameter)
         if let sort { all.append(("sort", (sort.isDescending ? "-" : "") + sort.field.name)) }
         if !token.isEmpty { all.append(("token", Base64.encodeURL(token))) }
         if !after.isEmpty { all.append(("after", after)) }
@@ -179,7 +251,7 @@ struct RecordChoice: Equatable, Sendable {
 
     /// The parameters by which `/v1` selects the same records.
     var apiParameters: [(name: String, value: String)] {
-        [("where", condition), ("prefix", searched == nil ? text : "")].filter { !$0.1.isEmpty }
+        [("where", condition), ("prefix", searched == .keyPrefix ? text : "")].filter { !$0.1.isEmpty }
     }
 }
 

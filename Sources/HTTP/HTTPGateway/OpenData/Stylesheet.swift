@@ -39,7 +39,7 @@ enum Stylesheet {
     private static let controls = """
         form { background: var(--mark); padding: .75rem 1rem; border-radius: .4rem; margin: 1rem 0 }
         form div { display: flex; gap: .5rem; margin: .25rem 0 }
-        #hint { margin: 0; font-size: .9rem; width: 100%; max-width: none }
+        #hint, #value-hint { margin: 0; font-size: .9rem; width: 100%; max-width: none }
         input, select { flex: 1; min-width: 0; height: 2.6rem; font: inherit; padding: .4rem .5rem; color: inherit;
           border: 1px solid var(--soft); border-radius: .3rem; background: var(--back) }
         .fields { display: flex; flex-wrap: wrap; align-items: end; gap: .5rem }
@@ -99,6 +99,9 @@ enum Stylesheet {
         .conditions { display: flex; flex-wrap: wrap; align-items: center; gap: .5rem; margin: .75rem 0 }
         .chip { display: block; padding: .2rem .75rem; border: 1px solid var(--link); border-radius: 1rem;
           text-decoration: none; overflow-wrap: anywhere }
+        summary { color: var(--link); cursor: pointer; width: fit-content; padding: .25rem 0 }
+        details .fields { margin-top: .25rem }
+        .counted { margin: 0; font-size: .9rem; overflow-wrap: anywhere } .counted li { padding: .2rem 0 }
         .jump { display: flex; gap: 1.25rem } .jump a::after { content: " ↓" }
         .found { min-width: 0 } aside h3 { margin-top: 1rem; font-size: 1rem } aside p { font-size: .9rem }
         .bars { margin: 0; font-size: .9rem } .bars li { break-inside: avoid }

@@ -31,7 +31,7 @@ extension WebService {
                 guard published.pause?.hasBegun != true else { return pages.overview(nil).bytes }
                 let all = RecordChoice(of: reader.dataset)
                 do throws(Problem) {
-                    let listing = try await reader.listing(all, size: Limits.webShownRecords, filters: [])
+                    let listing = try await reader.listing(all, size: Limits.webShownRecords, hasFilters: false)
                     return pages.overview(listing).bytes
                 } catch {
                     // The pause has begun since the copy was taken.
@@ -51,11 +51,12 @@ extension WebService {
             return Self.page(pages.record(record, names: await reader.names(of: [], and: [record])))
         case ("records", 1), ("values", 2):
             let (reader, pages) = try await open(published, copy, in: language)
-            guard let choice = RecordChoice(request.target.query, of: reader.dataset) else {
+            guard let choice = RecordChoice(request.target.query, of: reader.dataset, in: language) else {
                 return Self.page(pages.wrongChoice, status: .badRequest)
             }
+            if let failure = choice.failure { return Self.page(pages.refused(choice, failure), status: .badRequest) }
             if path.count == 1 { return try await records(choice, reader, pages) }
-            guard let field = reader.dataset.filtered.first(where: { $0.name == path[1] }) else { return nil }
+            guard let field = reader.dataset.counted.first(where: { $0.name == path[1] }) else { return nil }
             return await values(of: field, choice, reader, pages)
         default: return nil
         }
@@ -70,7 +71,8 @@ extension WebService {
             features = try await caller.client.features(deadline: .milliseconds(openData.bounds.answerMilliseconds))
         } catch { throw caller.problem(error) }
         let dataset = BrowsedDataset(
-            published, of: copy.catalogue, canOrderAndGroup: features & Feature.orderAndGroups != 0)
+            published, of: copy.catalogue, canOrderAndGroup: features & Feature.orderAndGroups != 0,
+            hasQuestions: features & Feature.questions != 0)
         return (
             DatasetReader(dataset, in: language, as: caller, openData),
             DatasetPages(site: pages, dataset: dataset, language: language)
@@ -82,14 +84,16 @@ extension WebService {
     ) async throws(Problem) -> WebResponse {
         var reader = reader
         do throws(Problem) {
-            let filters = reader.dataset.filtered
-            let listing = try await reader.listing(choice, size: Limits.webTableRecords, filters: filters)
+            let listing = try await reader.listing(choice, size: Limits.webTableRecords, hasFilters: true)
             return Self.page(pages.records(listing), isFinal: listing.isCounted)
         } catch {
             if error.number == ErrorCode.invalidToken.rawValue {
                 return Self.page(pages.pageExpired(choice), status: .badRequest)
             }
-            // A field or an index has gone since the copy was taken.
+            if error.number == WireError.noIndex.number {
+                return Self.page(pages.unsorted(choice), status: .badRequest)
+            }
+            // A field has gone since the copy was taken.
             guard error.status == .badRequest else { throw error }
             return Self.page(pages.wrongChoice, status: .badRequest)
         }
@@ -100,7 +104,8 @@ extension WebService {
     ) async -> WebResponse {
         var reader = reader
         let counts = await reader.counts(of: field, choice)
-        let values = Array(counts.tally.groups.keys.sorted().dropFirst(Int(choice.seen)).prefix(Limits.webListedValues))
+        if counts.tally.isRefused { return Self.page(pages.uncounted(field, choice), status: .badRequest) }
+        let values = Array(counts.values.dropFirst(Int(choice.seen)).prefix(Limits.webListedValues))
         let names = await reader.names(of: choice.filters + values.map { .init(field: field, value: $0) })
         return Self.page(pages.values(values, of: counts, choice, names: names), isFinal: counts.tally.isComplete)
     }

@@ -1,0 +1,87 @@
+import Core
+import Records
+import Reports
+
+/// The forms that search and that add a condition. Each keeps the rest of the choice in hidden fields.
+extension DatasetPages {
+    /// The search form. Empty where the node cannot search.
+    func searchForm(_ choice: RecordChoice) -> HTML {
+        guard dataset.canOrderAndGroup else { return "" }
+        let key = (name: dataset.published.keyName, title: keyTitle)
+        let chosen: String = choice.searched.name(in: dataset)
+        let columns: [(name: String, title: String)] = dataset.searched.map { ($0.name, $0.shownTitle) }
+        var list: HTML = options(columns + [key], chosen: chosen)
+        var (label, hint) = (words.beginsWith, words.beginningHint)
+        if dataset.hasQuestions {
+            let worded: [FieldDefinition] = dataset.worded
+            let isAll: Bool = worded.count > dataset.searched.count
+            let all: HTML = options([("", isAll ? words.allTexts : words.mainTexts)], chosen: chosen)
+            list = "\(all)<optgroup label=\"\(words.beginningOf)\">\(list)</optgroup>"
+            label = words.searchFor
+            if chosen.isEmpty {
+                hint = words.wordsHint + (isAll ? "" : " " + words.searchedColumns(worded.map(\.shownTitle)))
+            }
+        }
+        return """
+            <form role="search" class="fields" action="\(address)/records" method="get">
+            <p><label for="in">\(words.searchIn)</label><select id="in" name="in">\(list)</select></p>
+            <p class="text"><label for="q">\(label)</label>\
+            <input type="search" id="q" name="q" value="\(choice.text)" maxlength="160" aria-describedby="hint"></p>
+            <button>\(words.searchButton)</button>\(hidden(choice.withoutText))
+            <p id="hint" class="soft">\(hint)</p>
+            </form>
+            """
+    }
+
+    /// The form that adds a condition. It is folded away unless it has a refused one.
+    func conditionForm(_ choice: RecordChoice) -> HTML {
+        guard dataset.canOrderAndGroup else { return "" }
+        let columns: [(name: String, title: String)] = dataset.compared.map {
+            ($0.name, $0.id == KeyColumn.id ? keyTitle : $0.shownTitle)
+        }
+        let operators: [(name: String, title: String)] = dataset.operators.map { ($0.rawValue, words.phrase($0)) }
+        let state: HTML = choice.draft.column.isEmpty ? "" : " open"
+        return """
+            <details class="screen"\(state)><summary>\(words.addCondition)</summary>
+            <form class="fields" action="\(address)/records" method="get">
+            <p><label for="column">\(words.comparedColumn)</label>\
+            <select id="column" name="column">\(options(columns, chosen: choice.draft.column))</select></p>
+            <p><label for="op">\(words.comparison)</label>\
+            <select id="op" name="op">\(options(operators, chosen: choice.draft.comparison))</select></p>
+            <p class="text"><label for="value">\(words.comparedValue)</label>\
+            <input id="value" name="value" value="\(choice.draft.value)" maxlength="160" \
+            aria-describedby="value-hint"></p>
+            <button>\(words.applyCondition)</button>\(hidden(choice.firstPage))
+            <p id="value-hint" class="soft">\(words.valueHint)</p>
+            </form></details>
+            """
+    }
+
+    /// The forms with what was typed, and what to correct. A table would look like the answer.
+    func refused(_ choice: RecordChoice, _ failure: ColumnCondition.Failure) -> HTML {
+        site.page(
+            title: "\(words.wrongChoice) – \(name)", path: dataset.path + "/records",
+            query: choice.parameters(of: dataset).query, trail: trail, isIndexed: false, isWide: true, in: language,
+            """
+            <h1>\(isolated: name) <small>\(words.wrongChoice)</small></h1>
+            <p class="notice" role="alert">\(words.advice(failure))</p>
+            \(searchForm(choice))
+            \(conditionForm(choice))
+            \(conditions(choice, CodeNames()))
+            """)
+    }
+
+    private var keyTitle: String { "\(dataset.published.shownKeyTitle) (\(words.key))" }
+
+    private func options(_ all: [(name: String, title: String)], chosen: String) -> HTML {
+        let items: [HTML] = all.map { option in
+            let selected: HTML = option.name == chosen ? " selected" : ""
+            return "<option value=\"\(option.name)\"\(selected)>\(option.title)</option>"
+        }
+        return "\(items)"
+    }
+
+    private func hidden(_ choice: RecordChoice) -> [HTML] {
+        choice.parameters(of: dataset).map { "<input type=\"hidden\" name=\"\($0.name)\" value=\"\($0.value)\">" }
+    }
+}

@@ -1,0 +1,79 @@
+import Core
+import Localization
+import Records
+
+/// Values that visitors type as a table shows them, and their literals in a filter.
+enum TypedValue {
+    /// The value in Kho's own notation; a timestamp as a day or a minute in Vietnam, `2026-12-31 08:00`. Nil if the
+    /// text is empty, is no value of the field, or may mean two.
+    ///
+    /// - Parameter language: that of the page; nil for a text that this function has returned.
+    static func read(_ typed: String, of field: FieldDefinition, in language: Language?) -> String? {
+        var text: String = trimmed(typed)
+        guard !text.isEmpty else { return nil }
+        switch field.kind {
+        case .date: return day(text, in: language)
+        case .timestamp:
+            let parts: [Substring] = text.split(separator: " ")
+            guard (1...2).contains(parts.count), let date = day(String(parts[0]), in: language) else { return nil }
+            guard parts.count == 2 else { return date }
+            let minute: String = (parts[1].utf8.count == 4 ? "0" : "") + String(parts[1])
+            return TimestampText.parse("\(date)T\(minute):00Z") == nil ? nil : "\(date) \(minute)"
+        case .decimal, .double:
+            // The other language's decimal separator before three digits may group thousands.
+            let groups: [Substring] = text.split(separator: language == .vietnamese ? "." as Character : ",")
+            guard groups.count < 2 || groups[1].count != 3 else { return nil }
+            text = String(text.map { $0 == "," ? "." : $0 })
+        case .bool:
+            let meanings: [String: String] = [
+                "yes": "true", "co": "true", "1": "true", "no": "false", "khong": "false", "0": "false",
+            ]
+            text = meanings[SearchWords.split(text).joined()] ?? text.lowercased()
+        case .int64, .string, .bytes, .list: break
+        }
+        return (try? Value(text: text, kind: field.kind, scale: field.scale))?.text
+    }
+
+    /// `2026-12-31`, or on a Vietnamese page also `31/12/2026`.
+    private static func day(_ text: String, in language: Language?) -> String? {
+        if let date = CalendarDate(text: text) { return date.text }
+        let parts: [Substring] = text.split(separator: "/" as Character)
+        let numbers: [Int] = parts.compactMap { Int($0) }
+        guard language == .vietnamese, parts.count == 3, numbers.count == 3, parts[2].count == 4 else { return nil }
+        return CalendarDate(year: numbers[2], month: numbers[1], day: numbers[0])?.text
+    }
+
+    /// What `read` has returned, as a table shows it.
+    static func shown(_ text: String, of field: FieldDefinition, in language: Language) -> String {
+        if field.kind == .timestamp, let date = CalendarDate(text: text.prefix(10)) {
+            return Readable.date(date, in: language) + String(text.dropFirst(10))
+        }
+        return Readable.value(try? Value(text: text, kind: field.kind, scale: field.scale), in: language)
+    }
+
+    /// The literals of the lowest and the highest value that a result of `read` covers. They differ for timestamps.
+    static func literals(_ text: String, of kind: ValueKind) -> (first: String, last: String) {
+        switch kind {
+        case .bool: return (text.uppercased(), text.uppercased())
+        case .int64, .double: return (text, text)
+        case .timestamp:
+            let (date, minute) = (String(text.prefix(10)), String(text.dropFirst(11)))
+            let (from, until): (String, String) = minute.isEmpty ? ("00:00", "23:59") : (minute, minute)
+            return (quoted("\(date)T\(from):00+07:00"), quoted("\(date)T\(until):59.999+07:00"))
+        case .decimal, .date, .string, .bytes, .list: return (quoted(text), quoted(text))
+        }
+    }
+
+    /// Quotes a text for a filter. Works on bytes: a quotation mark with a combining mark after it is one `Character`,
+    /// and still ends a literal.
+    static func quoted(_ text: String) -> String {
+        let quote = UInt8(ascii: "'")
+        return String(decoding: [quote] + text.utf8.flatMap { $0 == quote ? [$0, $0] : [$0] } + [quote], as: UTF8.self)
+    }
+
+    /// The text without spaces at its ends.
+    static func trimmed(_ text: String) -> String {
+        let bytes = text.utf8.drop { $0 == 0x20 }.reversed().drop { $0 == 0x20 }.reversed()
+        return String(decoding: Array(bytes), as: UTF8.self)
+    }
+}

@@ -1,0 +1,82 @@
+import Core
+import Localization
+import Records
+
+/// What the pages say about words, conditions, counts and orders.
+extension Words {
+    var searchFor: String { say("Search for") }
+    var allTexts: String { say("All text columns") }
+    var mainTexts: String { say("The main text columns") }
+    var beginningOf: String { say("The beginning of") }
+    var wordsHint: String {
+        say("Finds whole words in any order, with or without tone marks: “nguyen an” finds “Nguyễn Văn An”.")
+    }
+    func searchedColumns(_ titles: [String]) -> String {
+        let list: String = titles.joined(separator: ", ")
+        return say("It looks in: \(list). For another column, add a condition.")
+    }
+    var foundByWords: String { say("No value begins with that text. These records have its words.") }
+
+    var addCondition: String { say("Add a condition on a column") }
+    var comparedColumn: String { say("In the column") }
+    var comparison: String { say("Comparison") }
+    var comparedValue: String { say("With the value") }
+    var applyCondition: String { say("Filter the table") }
+    var valueHint: String {
+        say("Type a value as the table shows it, and a code without its name. Separate several values by semicolons.")
+    }
+
+    func phrase(_ comparison: ColumnCondition.Operator) -> String {
+        switch comparison {
+        case .equal: "="
+        case .notEqual: "≠"
+        case .greater: ">"
+        case .atLeast: "≥"
+        case .less: "<"
+        case .atMost: "≤"
+        case .hasWords: say("has the words")
+        case .lacksWords: say("does not have the words")
+        case .begins: say("starts with")
+        case .among: say("is one of")
+        case .notAmong: say("is none of")
+        case .empty: say("is empty")
+        case .filled: say("is not empty")
+        }
+    }
+
+    func advice(_ failure: ColumnCondition.Failure) -> String {
+        switch failure {
+        case .unfitOperator: return say("This column does not allow that comparison. Choose another one.")
+        case .wordCount:
+            let most: String = number(UInt64(Limits.filterWords))
+            return say("Type 1 to \(most) words. Punctuation is not searched.")
+        case .tooMany:
+            let most: String = number(UInt64(Limits.webConditions))
+            return say("A table has at most \(most) conditions. Remove one first.")
+        case .noValue(let field):
+            let (title, form): (String, String) = (field.shownTitle, example(of: field))
+            return say("The column “\(title)” needs a value such as \(form).")
+        }
+    }
+
+    private func example(of field: FieldDefinition) -> String {
+        let text: String =
+            switch field.kind {
+            case .bool: "true"
+            case .int64, .decimal, .double: "1250"
+            case .date: "2026-12-31"
+            case .timestamp: "2026-12-31 08:00"
+            case .bytes: "00ff"
+            case .string, .list: "abc"
+            }
+        return TypedValue.shown(text, of: field, in: language)
+    }
+
+    var countBy: String { say("Count by column") }
+    var tooManyValues: String {
+        let most: String = number(UInt64(Limits.webListedValues))
+        return say("This column has over \(most) values, or very long ones. Select fewer records to count them.")
+    }
+    var unsorted: String { say("This table cannot be sorted by that column") }
+    var unsortedText: String { say("It is too large for that. Download the records, and sort them in a spreadsheet.") }
+}
