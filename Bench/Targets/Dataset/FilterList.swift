@@ -20,7 +20,9 @@ package struct FilterList {
             var namesField: Bool = false
             do throws(ConditionError) {
                 let condition: Condition = try Condition.parse(filter: text) { name in
-                    let field: FieldDefinition? = readable.first { $0.name == name }
+                    let field: FieldDefinition? =
+                        readable.first { $0.name == name }
+                        ?? KeyColumn.resolve(name, keyName: dataset.keyName, beside: dataset.schema)
                     if field == nil { hasUnknownName = true } else { namesField = true }
                     return field
                 }

@@ -588,11 +588,13 @@ _ANSWERS: Final = frozenset(
         _ERROR,
     )
 )
-#: Bits of the features of HELLO and WELCOME: WATCH; the order of SCAN and the groups of COUNT; erasures.
+#: Bits of the features of HELLO and WELCOME: WATCH; the order of SCAN and the groups of COUNT; erasures; filters
+#: by words, BETWEEN and the key, orders without an index and groups without a code list.
 _FEATURE_WATCH: Final = 1
 _FEATURE_ORDER_AND_GROUPS: Final = 2
 _FEATURE_ERASURE: Final = 4
-_FEATURES: Final = _FEATURE_WATCH | _FEATURE_ORDER_AND_GROUPS | _FEATURE_ERASURE
+_FEATURE_QUESTIONS: Final = 8
+_FEATURES: Final = _FEATURE_WATCH | _FEATURE_ORDER_AND_GROUPS | _FEATURE_ERASURE | _FEATURE_QUESTIONS
 _HEADER: Final = struct.Struct(">IBBHII")
 _FRAME_BYTES: Final = 8 << 20
 _GREETING_BYTES: Final = 4096
@@ -1362,6 +1364,14 @@ class _Connection:
             node = f"node {self.welcome.node} has version {self.welcome.node_version}"
             raise KhoError(f"{node}, which cannot {act}: upgrade the cluster", _UNSUPPORTED)
 
+    def refusal(self, data: bytes) -> KhoError:
+        """ERROR as an exception. It says what the filters of an older node lack, which sees a syntax error there."""
+        error = _error(data)
+        if error.position is not None and not self.welcome.features & _FEATURE_QUESTIONS:
+            node = f"node {self.welcome.node} has version {self.welcome.node_version}"
+            error.args = (f"{error.args[0]}; {node}: upgrade it to filter by words, BETWEEN or the key",)
+        return error
+
     def begin(self, opcode: int, body: bytes, until: float) -> _Request:
         """Sends a request."""
         if len(body) + 16 > self.welcome.frame_bytes:
@@ -2068,7 +2078,7 @@ class Caller:
                     self._cluster.replace_outdated(attempt)
                     opcode, batch = connection.next(request, attempt.until)
                     if opcode == _ERROR:
-                        raise _decoded(_error, batch)
+                        raise _decoded(connection.refusal, batch)
                     if opcode != _SCAN_BATCH:
                         raise KhoError("a node answered with another kind of frame", _BAD_BODY)
                     if not reading.holds_for(batch.info):
@@ -2277,7 +2287,7 @@ class Caller:
                     return bytes(answer)
                 if kind != _ERROR:
                     raise _Violation(_BAD_BODY)
-                raise _error(answer)
+                raise connection.refusal(answer)
             except (KhoError, _Lost, _TimedOut, _Violation) as error:
                 self._recover(error, connection, attempt, writes)
 

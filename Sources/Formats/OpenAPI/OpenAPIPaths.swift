@@ -234,8 +234,9 @@ extension OpenAPIDocument {
     private static let key: Document = ["name": "key", "in": "path", "required": true, "schema": wholeKey]
     private static let condition = parameter(
         "where",
-        "As SQL's WHERE: status = 'active' AND district IN ('220', '213'). fold(owner) STARTS WITH 'Nguyen' ignores "
-            + "capitals and tone marks. A URL has at most 8,192 bytes; POST takes more",
+        "As SQL's WHERE: status = 'active' AND district IN ('220', '213'). It may name the key, and takes BETWEEN. "
+            + "owner CONTAINS WORDS 'nguyen an' and fold(owner) STARTS WITH 'Nguyen' ignore capitals and tone marks. "
+            + "A URL has at most 8,192 bytes; POST takes more",
         ["type": "string"])
     static let prefix = parameter("prefix", "Only keys that begin so", partOfKey)
     private static let most: Document = [

@@ -12,9 +12,10 @@ package enum KeyColumn {
         return schema.field(named: "key") == nil ? "key" : "KEY"
     }
 
-    /// Returns the key's column if this is its name in filters.
+    /// Returns the key's column if this is its name in filters. `KEY` works wherever `key` does.
     package static func resolve(_ name: String, keyName: String, beside schema: Schema) -> FieldDefinition? {
-        guard name.utf8.elementsEqual(Self.name(keyName, beside: schema).utf8) else { return nil }
+        let isAlias: Bool = name == "KEY" && !ConditionLexer.isName(keyName)
+        guard isAlias || name.utf8.elementsEqual(Self.name(keyName, beside: schema).utf8) else { return nil }
         return FieldDefinition(id: id, name: name, kind: .string)
     }
 }

@@ -12,10 +12,8 @@ extension DatasetView {
         guard !isComposed || selection.filter.utf8.contains(UInt8(ascii: ":")) else { return selection }
         let text = isComposed ? selection.filter : TextRules.normalised(selection.filter)
         var selection = selection
-        if (try? Condition.parse(text, allowsAttributes: false, resolve: visibleField)) != nil {
-            selection.filter = text
-        } else if let condition = try? Condition.parse(filter: text, resolve: visibleField) {
-            selection.filter = condition.text { self.description.schemaWithPausedFields.field($0)?.name ?? "" }
+        if let respelt = try? Condition.respelt(filter: text, resolve: description.filterColumn) {
+            selection.filter = respelt
         }
         return selection
     }
@@ -25,22 +23,20 @@ extension DatasetView {
     func explained(_ problem: Problem, filter: String) -> Problem {
         guard problem.number == ErrorCode.invalidCondition.rawValue, !filter.isEmpty else { return problem }
         var problem = problem
-        // The parser stops at the first unknown name.
-        var isKey: Bool = false
-        func resolve(_ name: String) -> FieldDefinition? {
-            let field: FieldDefinition? = visibleField(name)
-            isKey = field == nil && name == description.keyName
-            return field
-        }
-        do throws(ConditionError) { _ = try Condition.parse(filter: filter, resolve: resolve) } catch {
-            let reason = isKey ? unknown(field: description.keyName) + ": use prefix, after or keys" : error.message
-            problem.detail = "where: \(reason)"
+        do throws(ConditionError) {
+            let parsed: Condition = try Condition.parse(filter: filter, resolve: description.filterColumn)
+            // A valid filter of readable fields is refused only by a node that lacks one of its forms.
+            if problem.position != nil, !description.writeOnly.contains(where: parsed.fields.contains),
+                parsed.hasWords || parsed.namesKey || filter.uppercased().contains("BETWEEN")
+            {
+                problem.detail =
+                    "where: the cluster's version cannot filter by words, BETWEEN or the key: "
+                    + "ask the data centre to upgrade it"
+            }
+        } catch {
+            problem.detail = "where: \(error.message)"
             problem.position = error.position
         }
         return problem
-    }
-
-    private func visibleField(_ name: String) -> FieldDefinition? {
-        description.schemaWithPausedFields.field(named: name)
     }
 }

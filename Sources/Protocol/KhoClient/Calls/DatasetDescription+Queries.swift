@@ -3,6 +3,12 @@ import Wire
 
 // What `kho` and the gateway need to word a refusal of an order or a group. The node still decides.
 extension DatasetDescription {
+    /// The field or the key that a filter names so. A paused field counts, so that the node can tell of its pause.
+    package func filterColumn(named name: String) -> FieldDefinition? {
+        let schema: Schema = schemaWithPausedFields
+        return schema.field(named: name) ?? KeyColumn.resolve(name, keyName: keyName, beside: schema)
+    }
+
     /// The fields by which this caller can count: truth values, and those with a code list that it sees.
     package var groupFields: [FieldDefinition] {
         schema.fields.filter { ($0.kind == .bool || $0.codeList != nil) && !writeOnly.contains($0.id) }

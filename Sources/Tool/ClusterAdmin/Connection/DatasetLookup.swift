@@ -62,6 +62,12 @@ extension DatasetDescription {
     package func field(named name: String) throws(CommandError) -> FieldDefinition {
         guard let field = schema.field(named: name) else {
             if let pause = pause(ofField: name) { throw CommandError(pause) }
+            if name == keyName {
+                throw .badData(
+                    "\"\(name)\" is the key of dataset \(code), not a field",
+                    details: ["its fields: \(schema.fields.map(\.name).joined(separator: ", "))"],
+                    remedy: "repeat the command with one of these fields")
+            }
             throw .badData(
                 Message("dataset \(code) has no field \"\(name)\"").suggesting(name, among: schema.fields.map(\.name)),
                 details: ["its fields: \(schema.fields.map(\.name).joined(separator: ", "))"],
@@ -70,15 +76,17 @@ extension DatasetDescription {
         return field
     }
 
-    /// The fields that `--fields a,b` names, in that order; every visible one without it.
+    /// The fields that `--fields a,b` names, in that order; every visible one without it. The key may be among the
+    /// names, and is always shown.
     package func fields(named names: String?) throws(CommandError) -> [FieldDefinition] {
         guard let names else { return schema.fields }
         var fields: [FieldDefinition] = []
-        for name in names.split(separator: ",") {
-            let field = try field(named: name.trimmed)
+        let list: [String] = names.split(separator: ",").map { $0.trimmed }
+        for name in list where name != keyName && filterColumn(named: name)?.id != KeyColumn.id {
+            let field = try field(named: name)
             if !fields.contains(field) { fields.append(field) }
         }
-        guard !fields.isEmpty else { throw .usage("--fields names no field") }
+        guard !list.isEmpty else { throw .usage("--fields names no field") }
         return fields
     }
 
@@ -87,18 +95,14 @@ extension DatasetDescription {
     package func filter(_ text: String) throws(CommandError) -> String {
         let text = TextRules.isNFC(text) ? text : TextRules.normalised(text)
         let schema = schemaWithPausedFields
-        func field(_ name: String) -> FieldDefinition? { schema.field(named: name) }
         do throws(ConditionError) {
-            if (try? Condition.parse(text, allowsAttributes: false, resolve: field)) != nil { return text }
-            let typed = try Condition.parse(
-                text, allowsAttributes: false, literal: { try? TypedValues.value($0, for: $1) }, resolve: field)
-            return typed.text { schema.field($0)?.name ?? "" }
+            return try Condition.respelt(filter: text, literal: { try? TypedValues.value($0, for: $1) }, resolve: filterColumn)
         } catch {
             let before = String(decoding: text.utf8.prefix(error.position), as: UTF8.self)
             throw .badData(
                 "invalid filter: \(Message.relayed(error.message))",
                 details: [.verbatim(text), .verbatim(String(repeating: " ", count: HumanText.width(HumanText.escaped(before))) + "^")],
-                remedy: "correct the filter at the mark; the fields are \(schema.fields.map(\.name).joined(separator: ", "))")
+                remedy: "correct the filter at the mark; the key is \(KeyColumn.name(keyName, beside: schema)), the fields are \(schema.fields.map(\.name).joined(separator: ", "))")
         }
     }
 }

@@ -24,6 +24,13 @@ final class Answers {
                     "node " + node + " has version " + nodeVersion + ", which cannot " + act + ": upgrade the cluster");
         }
 
+        /** Reads this node's ERROR. It says what the filters of an older node lack, which sees a syntax error there. */
+        NodeError refusal(Input in) throws Malformed {
+            if ((features & Requests.FEATURE_QUESTIONS) != 0) return new NodeError(in);
+            return new NodeError(in,
+                    "node " + node + " has version " + nodeVersion + ": upgrade it to filter by words, BETWEEN or the key");
+        }
+
         /** Older nodes end the body before them. */
         private static List<String> addresses(Input in) {
             List<String> all = new ArrayList<>();

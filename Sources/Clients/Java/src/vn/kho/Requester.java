@@ -25,7 +25,7 @@ final class Requester {
                 Frame frame = connection.call(opcode, body.of(bound.handle()), attempt.deadline());
                 if (frame.opcode == answer.number) return new Input(frame.body);
                 if (frame.opcode != Opcode.ERROR.number) throw Malformed.body("an answer of the kind " + frame.opcode);
-                NodeError error = new NodeError(new Input(frame.body));
+                NodeError error = connection.welcome().refusal(new Input(frame.body));
                 // The token may stand for another system by now: the next call asks.
                 if (error.number == ErrorNumbers.UNAUTHENTICATED) connection.unbind(token, bound);
                 if (error.number == ErrorNumbers.UNKNOWN_HANDLE) {

@@ -15,8 +15,10 @@ final class Requests {
     static final long FEATURE_ORDER_AND_GROUPS = 2;
     /** That of erasures. */
     static final long FEATURE_ERASURE = 4;
+    /** Filters by words, BETWEEN and the key, orders without an index, and groups without a code list. */
+    static final long FEATURE_QUESTIONS = 8;
     /** All that this client knows. */
-    static final long FEATURES = FEATURE_WATCH | FEATURE_ORDER_AND_GROUPS | FEATURE_ERASURE;
+    static final long FEATURES = FEATURE_WATCH | FEATURE_ORDER_AND_GROUPS | FEATURE_ERASURE | FEATURE_QUESTIONS;
 
     private Requests() {}
 

@@ -128,7 +128,7 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
                 if (frame.opcode == Opcode.SCAN_BATCH.number) return Answers.Batch.read(new Input(frame.body));
                 stream = null;
                 if (frame.opcode != Opcode.ERROR.number) throw Malformed.body("an answer of the kind " + frame.opcode);
-                NodeError error = new NodeError(new Input(frame.body));
+                NodeError error = connection.welcome().refusal(new Input(frame.body));
                 if (error.number == ErrorNumbers.INVALID_TOKEN && token.length > 0) selectRest();
                 else caller.core.requester.recover(error, false, connection, attempt);
             } catch (Stopped e) {
