@@ -91,6 +91,8 @@ package final class AccessPlan: Sendable {
     package let pausedFields: FieldMask
     /// What the grants let a writer learn of unique values.
     package let unique: UniqueRights
+    /// What `fold()` means in its queries.
+    package let folding: Folding
 
     /// Compiles a plan. Costs by the number of agreements between the two.
     ///
@@ -230,6 +232,7 @@ package final class AccessPlan: Sendable {
         let everywhere = unbounded.isEmpty ? nil : unbounded.reduce(FieldMask.none) { $0.union($1.fields) }
         let unique = UniqueRights(dataset, grants)
         self.unique = unique
+        folding = catalogue.folding(of: dataset)
         writableEverywhere = everywhere
         writableFreely = everywhere?.subtracting(unique.barred)
         (needsProbe, probed) = (unique.barred, unique.probed)

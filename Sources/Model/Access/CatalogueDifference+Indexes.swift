@@ -6,7 +6,8 @@ extension CatalogueDifference {
     /// A line for each index that is dropped, replaced or added. A renamed field changes none.
     mutating func compareIndexes(_ before: Dataset?, _ after: Dataset) {
         if let before {
-            for index in before.indexes {
+            // A twin stands for the index that it replaces: they have the same text.
+            for index in before.indexes where !before.indexes.contains(where: { $0.isTwin(of: index) }) {
                 guard let kept = after.indexes.first(where: { $0.id == index.id }) else {
                     let lapses: Bool =
                         after.indexes.contains { !before.hasIndex($0.id) && $0.succeeds(index) }

@@ -81,7 +81,7 @@ extension IndexPlanner {
 
     /// Whether the index can order a scan without a filter.
     package static func orders(by index: IndexDefinition, through plan: AccessPlan, schema: Schema) -> Bool {
-        guard let column = index.columns.last,
+        guard let column = index.columns.last, column == column.with(plan.folding),
             plan.grants.contains(where: { $0.actions.contains(.scan) && $0.fields.contains(column.field) })
         else { return false }
         return

@@ -76,6 +76,8 @@ public struct DatasetDescription: Equatable, Sendable {
     package var pausedRights: [PausedRights] = []
     /// Whether the keys are personal or sensitive. Nodes up to release 0.4.0 do not tell it.
     package var hasPersonalKey: Bool = false
+    /// What `fold()` means in its queries. Equality ignores it, since no field and no right depends on it.
+    package var folding: Folding = .one
     /// Told behind the datasets too, and unknown of a node of release 0.1.0.
     public var summary: DatasetSummary?
     /// The policy index of the answer that it came in, for `WriteOptions.describedAt`. Equality ignores it.
@@ -137,8 +139,9 @@ public struct DatasetDescription: Equatable, Sendable {
         encode(into: &out)
         summary?.encode(into: &out)
         for rights in pausedRights { rights.encode(into: &out) }
+        let marks: Int = (hasPersonalKey ? 10 : 0) + (folding == .two ? 12 : 0)
         return out.count + 8 * pausedRights.count + 16 + 2 * writeOnly.count + (keyTitle.map { 8 + $0.utf8.count } ?? 0)
-            + (hasPersonalKey ? 10 : 0)
+            + marks
     }
 }
 
@@ -163,7 +166,9 @@ extension Description {
         let titled = datasets.filter { $0.keyTitle != nil }
         let paused = datasets.flatMap { dataset in dataset.pausedRights.map { (dataset.id, $0) } }
         let personal: [DatasetDescription] = datasets.filter(\.hasPersonalKey)
-        guard !partial.isEmpty || !summed.isEmpty || !titled.isEmpty || !paused.isEmpty || !personal.isEmpty else {
+        let refolded: [DatasetDescription] = datasets.filter { $0.folding == .two }
+        let saysMore: Bool = !personal.isEmpty || !refolded.isEmpty
+        guard !partial.isEmpty || !summed.isEmpty || !titled.isEmpty || !paused.isEmpty || saysMore else {
             return
         }
         out.write(UInt16(partial.count))
@@ -172,7 +177,7 @@ extension Description {
             out.write(UInt16(dataset.writeOnly.count))
             for field in dataset.writeOnly { out.write(field.rawValue) }
         }
-        guard !summed.isEmpty || !titled.isEmpty || !paused.isEmpty || !personal.isEmpty else { return }
+        guard !summed.isEmpty || !titled.isEmpty || !paused.isEmpty || saysMore else { return }
         out.write(UInt16(summed.count))
         for dataset in summed {
             out.write(dataset.id.rawValue)
@@ -181,21 +186,24 @@ extension Description {
             // With its length, so that a later release can tell more.
             out.write32(summary.bytes)
         }
-        guard !titled.isEmpty || !paused.isEmpty || !personal.isEmpty else { return }
+        guard !titled.isEmpty || !paused.isEmpty || saysMore else { return }
         out.write(UInt16(titled.count))
         for dataset in titled {
             out.write(dataset.id.rawValue)
             out.write16(dataset.keyTitle ?? "")
         }
-        guard !paused.isEmpty || !personal.isEmpty else { return }
+        guard !paused.isEmpty || saysMore else { return }
         out.write(UInt16(paused.count))
         for (dataset, rights) in paused {
             out.write(dataset.rawValue)
             rights.encode(into: &out)
         }
-        guard !personal.isEmpty else { return }
+        guard saysMore else { return }
         out.write(UInt16(personal.count))
         for dataset in personal { out.write(dataset.id.rawValue) }
+        guard !refolded.isEmpty else { return }
+        out.write(UInt16(refolded.count))
+        for dataset in refolded { out.write(dataset.id.rawValue) }
     }
 
     fileprivate mutating func readRest(_ reader: inout ByteReader) throws(DecodingError) {
@@ -224,6 +232,10 @@ extension Description {
         guard !reader.isAtEnd else { return }
         for _ in 0..<(try reader.readCount16(minimumSize: 4)) {
             if let place = place(DatasetID(try reader.readUInt32())) { datasets[place].hasPersonalKey = true }
+        }
+        guard !reader.isAtEnd else { return }
+        for _ in 0..<(try reader.readCount16(minimumSize: 4)) {
+            if let place = place(DatasetID(try reader.readUInt32())) { datasets[place].folding = .two }
         }
     }
 }

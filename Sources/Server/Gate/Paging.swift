@@ -42,9 +42,15 @@ package struct Paging {
     private func holds(_ rights: PageToken.Rights, _ plan: AccessPlan, _ view: borrowing ReadView) -> Bool {
         switch rights {
         case let .policy(index): index == view.state.policyIndex
-        case let .plan(rights): rights == plan.rights
+        case let .plan(rights): rights == stamp(of: plan)
         }
     }
+
+    /// Whether the answer may depend on the folding.
+    package var mayFold: Bool { Column.mayBeFolded(in: selection.filter) || Column.mayBeFolded(in: arrangement) }
+
+    /// The plan's rights, and its folding where that counts: a position of one folding is none of the other.
+    private func stamp(of plan: AccessPlan) -> UInt64 { plan.folding == .two && mayFold ? ~plan.rights : plan.rights }
 
     func token(for start: ReadView.Start, _ plan: AccessPlan, _ view: borrowing ReadView) -> [UInt8] {
         let position: PageToken.Position =
@@ -54,7 +60,7 @@ package struct Paging {
             }
         // Nodes of release 0.1.0 go on with no other tokens than their own; above the first level there is none.
         let rights: PageToken.Rights =
-            view.catalogue.level == .first ? .policy(view.state.policyIndex) : .plan(plan.rights)
+            view.catalogue.level == .first ? .policy(view.state.policyIndex) : .plan(stamp(of: plan))
         return PageToken(use: use, principal: plan.principal, dataset: plan.dataset, rights: rights, position: position)
             .sealed(key: view.catalogue.tokenKey, selection: selection, fields: fields, arrangement: arrangement)
     }

@@ -1,6 +1,7 @@
 import Core
 import Foundation
 import Records
+import Tabular
 import Testing
 
 @testable import Inference
@@ -148,7 +149,7 @@ import Testing
     ])
     func aPersonIsNoTitle(_ text: String) throws {
         let file: InferredFile = try keyed(text, header: 1)
-        #expect(["mau", "zona"].filter { file.yaml.folded.contains($0) } == [])
+        #expect(["mau", "zona"].filter { file.yaml.plainTitle.contains($0) } == [])
         #expect(file.proposal.warnings.contains { $0.contains("look like personal data") })
         #expect(file.records.count == 2)
     }

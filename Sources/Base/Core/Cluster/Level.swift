@@ -2,7 +2,7 @@
 ///
 /// Nodes of different releases apply one log, and must make one state of it. So whatever changes what an entry makes,
 /// corrections included, waits for a level of its own; `kho cluster upgrade` raises the level once every member knows
-/// it. What a released level means never changes. What readers are shown does not depend on it.
+/// it. What a released level means never changes. What readers are shown does not depend on it, except by `fold()`.
 package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     package let rawValue: UInt16
 
@@ -45,6 +45,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - The state knows where a disclosure log may be incomplete, and which losses were recorded (`knowsLogGaps`).
     /// - A position of WATCH names the history that it is from (`knowsHistories`).
     /// - A replaced index stays in force until its successor is built (`keepsReplacedIndexes`).
+    /// - New indexes have folding 2, and those of folding 1 are replaced (`foldsAllPunctuation`).
     package static let four = Level(rawValue: 4)
 
     /// The newest level that this build knows.
@@ -128,6 +129,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether a replaced index stays in force until its successor is built.
     package var keepsReplacedIndexes: Bool { self >= .four }
+
+    /// Whether new indexes have folding 2.
+    package var foldsAllPunctuation: Bool { self >= .four }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }

@@ -63,7 +63,7 @@ package struct ColumnNames: Sendable {
     }
 
     private static func folded(_ name: String) -> String {
-        String(String.UnicodeScalarView(name.folded.unicodeScalars.filter { $0 != " " }))
+        String(String.UnicodeScalarView(name.plainTitle.unicodeScalars.filter { $0 != " " }))
     }
 
     /// The letters and accents of a name, sorted: `Hoá đơn` is `Hóa đơn`, and `Chú` is not `Chủ`.

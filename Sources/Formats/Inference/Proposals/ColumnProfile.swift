@@ -158,7 +158,7 @@ struct ColumnProfile {
         guard oddSample == nil, text.count <= 32,
             isGap || text[0].decimalDigit == nil && text.last?.decimalDigit == nil,
             placeholders.count < Self.placeholdersMax, let word = String(validating: text, as: UTF8.self),
-            isGap || Self.placeholderWords.contains(word.folded) || [".", "....", "--", "?"].contains(word),
+            isGap || Self.placeholderWords.contains(word.plainTitle) || [".", "....", "--", "?"].contains(word),
             word.showingHidden == word
         else { return false }
         placeholders.append(word)

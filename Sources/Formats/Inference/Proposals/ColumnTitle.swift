@@ -17,7 +17,7 @@ struct ColumnTitle {
     init(_ written: String) {
         self.written = written
         text = Self.storable(written)
-        words = LookAlikes.replacing(in: Self.spaced(written)).folded.utf8.split(separator: 0x20).map {
+        words = LookAlikes.replacing(in: Self.spaced(written)).plainTitle.utf8.split(separator: 0x20).map {
             String(Substring($0))
         }
         accentedWords = Word.split(Self.spaced(text))
@@ -64,7 +64,7 @@ struct ColumnTitle {
     static func slug(_ text: String, separator: String) -> String {
         let plain = String(LookAlikes.replacing(in: text).map { $0 == "²" ? "2" : $0 == "³" ? "3" : $0 })
         var slug = ""
-        for word in plain.folded.utf8.split(whereSeparator: { $0 >= 0x80 || $0 == 0x20 }) {
+        for word in plain.plainTitle.utf8.split(whereSeparator: { $0 >= 0x80 || $0 == 0x20 }) {
             guard slug.isEmpty || slug.utf8.count + word.count < nameBytesMax else { break }
             slug += (slug.isEmpty ? "" : separator) + String(decoding: word.prefix(nameBytesMax), as: UTF8.self)
         }

@@ -47,7 +47,7 @@ struct DatasetInference {
         let whole = given.keyColumns.joined(separator: ",")
         let isOne =
             given.keyColumns.count > 1
-            && profile.titles.contains { $0.written.contains(",") && $0.written.folded == whole.folded }
+            && profile.titles.contains { $0.written.contains(",") && $0.written.plainTitle == whole.plainTitle }
         for name in isOne ? [whole] : given.keyColumns {
             guard let index = columns(called: name).first else {
                 let known = Array(names.dropLast())
@@ -154,9 +154,9 @@ struct DatasetInference {
         let titled = titles.indices.filter { titles[$0].written == name || titles[$0].written.showingHidden == name }
         guard titled.isEmpty else { return titled }
         if let index = names.dropLast().firstIndex(of: name) { return [index] }
-        let folded: String = LookAlikes.replacing(in: name).folded
+        let folded: String = LookAlikes.replacing(in: name).plainTitle
         return titles.indices.filter {
-            !folded.isEmpty && LookAlikes.replacing(in: titles[$0].written).folded == folded
+            !folded.isEmpty && LookAlikes.replacing(in: titles[$0].written).plainTitle == folded
         }
     }
 

@@ -160,7 +160,7 @@ struct HeaderEvidence {
         """)
 
     private static func spellings(_ list: String) -> Set<String> {
-        Set(list.split(separator: ",").flatMap { [String($0), String($0).folded] })
+        Set(list.split(separator: ",").flatMap { [String($0), String($0).plainTitle] })
     }
 
     private static func words(_ text: String) -> [Substring] {

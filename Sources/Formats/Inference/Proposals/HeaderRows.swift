@@ -1,4 +1,5 @@
 import Records
+import Tabular
 
 /// The rows of one header: groups above their parts, and units below their titles.
 ///
@@ -73,7 +74,7 @@ struct HeaderRows {
         let above: [String] = rows[rows.count - 1]
         let first: Int = (below + rows + [row]).compactMap(\.filled.first).min() ?? 0
         var added: [Int] = row.filled.filter { row[$0] != above[cell: $0] }
-        if let label = added.first, Self.unitLabels.contains(row[label].folded), rows[0].filled.count > 1 {
+        if let label = added.first, Self.unitLabels.contains(row[label].plainTitle), rows[0].filled.count > 1 {
             added.removeFirst()
         } else if added.first == first, titles[cell: first].isEmpty, rows[0].filled.count > 1,
             HeaderEvidence([row[first]], below: below.map { [$0[cell: first]] }).verdict == .header

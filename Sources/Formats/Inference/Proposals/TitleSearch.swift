@@ -185,7 +185,7 @@ struct TitleSearch {
         func filled(_ row: Int) -> [String] { row < texts.count ? texts[row].filter { !$0.isEmpty } : [] }
         guard filled(index).count == 1, filled(top).count > 1, filled(index + 1).count > 1 else { return false }
         let caption: String = filled(index)[0]
-        return caption.contains(":") || ["don vi ", "dvt ", "unit "].contains(where: caption.folded.hasPrefix)
+        return caption.contains(":") || ["don vi ", "dvt ", "unit "].contains(where: caption.plainTitle.hasPrefix)
             || caption == text(index, 0) && text(top, 0).isEmpty && !text(index + 1, 0).isEmpty
     }
 

@@ -55,7 +55,7 @@ struct Footnotes {
             return text.contains(0x20) && text.prefix(4).contains { ")]".utf8.contains($0) }
         }
         guard let colon = text.prefix(32).firstIndex(of: UInt8(ascii: ":")) else { return false }
-        let label: String = String(decoding: text[..<colon], as: UTF8.self).folded
+        let label: String = String(decoding: text[..<colon], as: UTF8.self).plainTitle
         return labels.contains(where: label.hasPrefix)
     }
 

@@ -81,6 +81,6 @@ enum FormWords {
     /// The text's words, without case, accents and punctuation.
     private static func words(_ text: UnsafeRawBufferPointer) -> [Substring]? {
         guard text.count >= 5 else { return nil }
-        return String(decoding: text.prefix(120), as: UTF8.self).folded.split(separator: " ")
+        return String(decoding: text.prefix(120), as: UTF8.self).plainTitle.split(separator: " ")
     }
 }

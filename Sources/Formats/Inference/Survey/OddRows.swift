@@ -160,5 +160,5 @@ struct OddRows {
 
 extension Reading.Column {
     /// Whether the column has no name, or a usual one for the numbers of rows.
-    var mayNumberRows: Bool { name.isEmpty || ["stt", "tt", "no", "so tt", "so thu tu"].contains(name.folded) }
+    var mayNumberRows: Bool { name.isEmpty || ["stt", "tt", "no", "so tt", "so thu tu"].contains(name.plainTitle) }
 }

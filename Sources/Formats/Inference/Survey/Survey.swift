@@ -192,7 +192,7 @@ struct Survey {
         options.ignored.contains { ignored in
             ignored == name || ignored == name.showingHidden
                 || !layout.columns.contains { $0.name == ignored } && !layout.isJSON
-                    && LookAlikes.replacing(in: ignored).folded == LookAlikes.replacing(in: name).folded
+                    && LookAlikes.replacing(in: ignored).plainTitle == LookAlikes.replacing(in: name).plainTitle
         }
     }
 

@@ -43,6 +43,6 @@ extension Words {
     static func isTotal(_ text: UnsafeRawBufferPointer) -> Bool {
         guard text.count >= 4, text.count <= 24, [0x43, 0x47, 0x53, 0x54].contains(text[0] & 0xDF) else { return false }
         return ["tong", "tong cong", "tong so", "cong", "total", "grand total"].contains(
-            String(decoding: text, as: UTF8.self).folded)
+            String(decoding: text, as: UTF8.self).plainTitle)
     }
 }

@@ -38,7 +38,7 @@ package struct WorkbookSource: Equatable, Sendable {
     /// The names of the columns, the key's first: the title, if it leads back to that column alone; else the name.
     func header(_ columns: RecordColumns) -> [String] {
         // Folds a title as people type it: case, accents, spaces and punctuation make no difference.
-        func plain(_ text: String) -> String { String(text.folded.filter { $0 != " " }) }
+        func plain(_ text: String) -> String { String(text.plainTitle.filter { $0 != " " }) }
         let key = [(columns.keyName, keyTitle ?? "")]
         var uses: [String: Int] = [:]
         for (name, title) in key + fields.map({ ($0.name, $0.title) }) {

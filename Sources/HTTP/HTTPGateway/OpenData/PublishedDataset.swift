@@ -84,7 +84,7 @@ package struct OpenCatalogue: Equatable, Sendable {
     /// The datasets that have each word of the query somewhere in what is said about them, whatever its case and tone
     /// marks. Everything for a query without words.
     package func matching(_ query: String) -> [PublishedDataset] {
-        let words = query.folded.split(separator: " ")
+        let words = Fold.text(query).split(separator: " ")
         guard !words.isEmpty else { return datasets }
         return datasets.filter { dataset in
             let said =
@@ -92,7 +92,7 @@ package struct OpenCatalogue: Equatable, Sendable {
                     dataset.code, dataset.name, dataset.about.nameEnglish ?? "", dataset.about.description ?? "",
                     dataset.about.descriptionEnglish ?? "", dataset.publisher.name,
                 ] + dataset.about.keywords + dataset.schema.fields.map(\.title)
-            let text = said.joined(separator: " ").folded
+            let text = Fold.text(said.joined(separator: " "))
             return words.allSatisfy { text.contains($0) }
         }
     }

@@ -1,5 +1,6 @@
 import Core
 import KhoClient
+import Records
 import Tabular
 
 /// The entity tag of a dataset as a file: other bytes have another one (RFC 9110, 8.8.3). It is made of what the
@@ -36,6 +37,7 @@ struct FileTag: Equatable, Sendable {
         out.write(UInt64(truncatingIfNeeded: figures.digest))
         out.write(changedAt)
         for text in [query.condition, query.prefix, query.after] { out.write32(text) }
+        if Column.mayBeFolded(in: query.condition) { out.write(view.description.folding.rawValue) }
         out.write16(query.dialect.separator.rawValue)
         out.write(query.dialect.hasByteOrderMark)
         out.write(query.fields != nil)

@@ -80,7 +80,8 @@ extension Catalogue {
             nextField: nextField, told: try about(reader).map { .about($0) })
         dataset.person = try dataset.person(describedBy: reader, replacing: old)
         dataset.keepsChanges = try reader.bool("changes", default: false)
-        dataset.indexes = try dataset.indexes(describedBy: reader, replacing: old, firstNumber: old == nil ? nextID + 1 : nextID)
+        dataset.indexes = try dataset.indexes(
+            describedBy: reader, replacing: old, firstNumber: old == nil ? nextID + 1 : nextID, folding: Folding(at: level))
         if let old, level.keepsReplacedIndexes {
             dataset.indexes = try IndexSuccession.indexes(of: dataset, replacing: old)
         }

@@ -27,7 +27,7 @@ extension Dataset {
     ///
     /// - Parameter firstNumber: the number of the first new index.
     func indexes(
-        describedBy reader: DocumentReader, replacing old: Dataset?, firstNumber: UInt32
+        describedBy reader: DocumentReader, replacing old: Dataset?, firstNumber: UInt32, folding: Folding
     ) throws(CatalogueError) -> [IndexDefinition] {
         guard reader.members.contains(where: { $0.name == "indexes" }) else {
             let kept = old?.listedIndexes ?? []
@@ -45,12 +45,12 @@ extension Dataset {
         for (position, document) in documents.enumerated() {
             let path = "indexes[\(position)]"
             let own = try DocumentReader(document, level: .three, path: path, allowed: ["fields", "unique"])
-            let columns = try columns(own, "fields", fields: fields, old: old)
+            let columns = try columns(own, "fields", fields: fields, old: old).map { $0.with(folding) }
             guard (1...Limits.indexColumns).contains(columns.count) else {
                 throw CatalogueError(
                     path: own.child("fields"), message: "expected a list of 1 to \(Limits.indexColumns) fields")
             }
-            let unique = try self.columns(own, "unique", fields: fields, old: old)
+            let unique = try self.columns(own, "unique", fields: fields, old: old).map { $0.with(folding) }
             if let stray = unique.first(where: { !columns.contains($0) }) {
                 let names = columnNames(of: IndexDefinition(id: 0, columns: [stray] + columns))
                 let list = names.dropFirst().joined(separator: ", ")

@@ -26,13 +26,24 @@ package struct IndexDefinition: Equatable, Sendable {
     /// Whether it takes over from a unique index that is no longer listed: they have a unique field in common.
     package func succeeds(_ old: IndexDefinition) -> Bool { !uniqueFields.intersection(old.uniqueFields).isEmpty }
 
+    /// Whether it has a column of folding 1, which level 4 replaces.
+    package var hasFirstFolding: Bool { columns.contains { $0.folding == .one } }
+
+    /// Its twin: the same index by folding 2, under another number.
+    package func twin(id: UInt32) -> IndexDefinition {
+        IndexDefinition(id: id, columns: columns.map { $0.with(.two) }, uniqueColumns: uniqueColumns)
+    }
+
+    /// Whether it is listed, and the twin of an index of folding 1.
+    package func isTwin(of old: IndexDefinition) -> Bool { old.hasFirstFolding && self == old.twin(id: id) }
+
     /// Whether it refuses every duplicate that the other index refuses.
     package func isAsStrict(as other: IndexDefinition) -> Bool {
         uniqueColumns > 0
             && columns.prefix(uniqueColumns).allSatisfy(other.columns.prefix(other.uniqueColumns).contains)
     }
 
-    // Layout: number u32, unique columns u8, columns u8, and of each: field u16, folded bool.
+    // Layout: number u32, unique columns u8, columns u8, and of each: field u16, folding u8 (0 for none).
 
     func encode(into out: inout ByteWriter) {
         out.write(id)
@@ -40,7 +51,7 @@ package struct IndexDefinition: Equatable, Sendable {
         out.write(UInt8(columns.count))
         for column in columns {
             out.write(column.field.rawValue)
-            out.write(column.isFolded)
+            out.write(column.folding?.rawValue ?? 0)
         }
     }
 
@@ -53,11 +64,12 @@ package struct IndexDefinition: Equatable, Sendable {
             throw .invalid(at: reader.position, "impossible number of columns")
         }
         for _ in 0..<count {
-            let (number, isFolded) = (try reader.readUInt16(), try reader.readBool())
-            guard let field = schema.fields.first(where: { $0.id.rawValue == number }),
-                Column(field.id, isFolded: isFolded).fits(field.kind)
+            let (number, version) = (try reader.readUInt16(), try reader.readUInt8())
+            let folding: Folding? = Folding(rawValue: version)
+            guard let field = schema.fields.first(where: { $0.id.rawValue == number }), version == 0 || folding != nil,
+                Column(field.id, folding: folding).fits(field.kind)
             else { throw .invalid(at: reader.position, "not a column of an index") }
-            columns.append(Column(field.id, isFolded: isFolded))
+            columns.append(Column(field.id, folding: folding))
         }
     }
 }

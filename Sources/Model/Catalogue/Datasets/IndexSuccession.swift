@@ -14,8 +14,7 @@ enum IndexSuccession {
         var replaced: [IndexDefinition] = []
         for var index in old.indexes where !dataset.hasIndex(index.id) {
             guard index.columns.allSatisfy({ dataset.schema.field($0.field) != nil }) else { continue }
-            index.successors = dataset.indexes.filter { index.successors.contains($0.id) || $0.succeeds(index) }.map(
-                \.id)
+            index.successors = dataset.indexes.filter { $0.succeeds(index) || $0.isTwin(of: index) }.map(\.id)
             if index.isReplaced { replaced.append(index) }
         }
         guard replaced.count <= Limits.replacedIndexes else {
@@ -27,8 +26,14 @@ enum IndexSuccession {
         return (dataset.indexes + replaced).sorted { $0.id < $1.id }
     }
 
-    /// Whether an index stays. A replaced one that is incomplete itself is needless beside a complete one as strict.
-    static func isNeeded(_ index: IndexDefinition, built: [IndexDefinition]) -> Bool {
+    /// The indexes that stay. Those of folding 1 go together, since all queries of a dataset have one folding.
+    static func remaining(of indexes: [IndexDefinition], built: [IndexDefinition]) -> [IndexDefinition] {
+        let keepsFirstFolding: Bool = indexes.contains { $0.hasFirstFolding && isNeeded($0, built: built) }
+        return indexes.filter { $0.hasFirstFolding ? keepsFirstFolding : isNeeded($0, built: built) }
+    }
+
+    /// Whether an index is needed. A replaced one that is incomplete itself is needless beside a complete one as strict.
+    private static func isNeeded(_ index: IndexDefinition, built: [IndexDefinition]) -> Bool {
         guard index.isReplaced else { return true }
         if index.successors.allSatisfy(built.map(\.id).contains) { return false }
         return built.contains(index) || !built.contains { $0.isAsStrict(as: index) && index.isAsStrict(as: $0) }
@@ -66,6 +71,28 @@ extension Dataset {
 }
 
 extension Catalogue {
+    /// What `fold()` means in queries of the dataset. It follows the indexes, so that no answer depends on whether one
+    /// serves it.
+    package func folding(of dataset: Dataset) -> Folding {
+        dataset.indexes.contains(where: \.hasFirstFolding) ? .one : Folding(at: level)
+    }
+
+    /// Replaces each index of folding 1 by its twin, in the entry that raises the level to 4.
+    package mutating func addTwins(at index: LogIndex) -> [CatalogueResult] {
+        var results: [CatalogueResult] = []
+        for old in datasets where old.indexes.contains(where: \.hasFirstFolding) {
+            var dataset: Dataset = old
+            dataset.indexes.removeAll(where: \.hasFirstFolding)
+            dataset.indexes += zip(old.indexes.filter(\.hasFirstFolding), nextID...).map { $0.twin(id: $1) }
+            guard let all = try? IndexSuccession.indexes(of: dataset, replacing: old) else {
+                unreachable("dataset \(old.id) had replaced indexes below level 4")
+            }
+            dataset.indexes = all
+            results.append(update(dataset, at: index))
+        }
+        return results
+    }
+
     /// Drops a dataset's replaced indexes that are no longer needed, as a change at this index of the log.
     ///
     /// - Parameter built: the numbers of its indexes that are built.
@@ -73,13 +100,17 @@ extension Catalogue {
     package mutating func retireIndexes(of id: DatasetID, built: [UInt32], at index: LogIndex) -> CatalogueResult? {
         guard var dataset = dataset(id) else { return nil }
         let complete: [IndexDefinition] = dataset.indexes.filter { built.contains($0.id) }
-        let needed: [IndexDefinition] = dataset.indexes.filter { IndexSuccession.isNeeded($0, built: complete) }
+        let needed: [IndexDefinition] = IndexSuccession.remaining(of: dataset.indexes, built: complete)
         guard needed.count < dataset.indexes.count else { return nil }
         dataset.indexes = needed
+        return update(dataset, at: index)
+    }
+
+    private mutating func update(_ dataset: Dataset, at index: LogIndex) -> CatalogueResult {
         put(dataset)
         changed(at: index)
         return CatalogueResult(
             effect: .updated, kind: .dataset, code: dataset.code,
-            stored: (Self.key(.dataset, id.rawValue), dataset.encoded()))
+            stored: (Self.key(.dataset, dataset.id.rawValue), dataset.encoded()))
     }
 }

@@ -29,6 +29,7 @@ struct UniqueIndexCheck {
             warnings.append("a new unique index of \(new.code) accepts duplicates until it is built")
         }
         for index in new.indexes where index.isReplaced && !old.indexes.contains(index) {
+            if old.indexes.contains(where: { $0.isTwin(of: index) }) { continue }
             warnings.append("the replaced index \(new.text(of: index)) stays in force until its successor is built")
         }
         for index in old.indexes where takesSteps && !new.hasIndex(index.id) && !isEnforced(index) {

@@ -99,6 +99,7 @@ struct DescribeHandler {
             summary: summary)
         description.keyTitle = dataset.keyTitle
         description.hasPersonalKey = dataset.keySensitivity >= .personal
+        description.folding = plan.folding
         description.pausedRights = pausedRights(to: dataset, inForce)
         return description
     }

@@ -268,6 +268,12 @@ final class Applier {
             try put(&transaction, databases.meta, StoredLevel.key, StoredLevel.encoded(level))
             try put(&transaction, databases.catalogue, Catalogue.metaKey, catalogue.metaBytes)
             if level.sweepsDeletedData, !old.sweepsDeletedData { try beginFirstSweeps(&transaction) }
+            if level.foldsAllPunctuation, !old.foldsAllPunctuation {
+                var changed = catalogue
+                let results = changed.addTwins(at: entry.index)
+                try adopt(changed, results, at: entry, &transaction)
+                try retireIndexes(at: entry, &transaction)
+            }
         }
         return .catalogueChanged(["level": .int(Int64(catalogue.level.rawValue)), "from": .int(Int64(old.rawValue))])
     }

@@ -82,6 +82,8 @@ extension ReadView {
             }
         }
         // Every page is copied, and a full one splits.
-        return 2 * bytes
+        bytes *= 2
+        for index in catalogue.datasets.flatMap(\.indexes) { bytes += try bytesOfTwin(of: index.id) ?? 0 }
+        return bytes
     }
 }

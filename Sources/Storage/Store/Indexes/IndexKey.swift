@@ -63,12 +63,12 @@ package struct IndexKey: Sendable {
     package static func append(_ value: Value, to out: inout [UInt8]) {
         guard let kind = value.kind else { return out.append(0) }
         if case var .string(text) = value {
-            return text.withUTF8 { append(kind, $0.span.bytes, isFolded: false, to: &out) }
+            return text.withUTF8 { append(kind, $0.span.bytes, folding: nil, to: &out) }
         }
         var writer = ByteWriter()
         value.encodeContent(into: &writer)
         let content = writer.bytes
-        append(kind, content.span.bytes, isFolded: false, to: &out)
+        append(kind, content.span.bytes, folding: nil, to: &out)
     }
 
     /// Appends a record's column.
@@ -80,7 +80,7 @@ package struct IndexKey: Sendable {
             out.append(0)
             return false
         }
-        append(kind, record.content(slot), isFolded: column.isFolded, to: &out)
+        append(kind, record.content(slot), folding: column.folding, to: &out)
         return true
     }
 
@@ -90,7 +90,7 @@ package struct IndexKey: Sendable {
         for byte in text.utf8.prefix(Limits.indexTextBytes) { out.append(byte &+ 1) }
     }
 
-    private static func append(_ kind: ValueKind, _ content: RawSpan, isFolded: Bool, to out: inout [UInt8]) {
+    private static func append(_ kind: ValueKind, _ content: RawSpan, folding: Folding?, to out: inout [UInt8]) {
         out.append(1)
         let start = out.count
         switch kind {
@@ -103,7 +103,9 @@ package struct IndexKey: Sendable {
             let ordered = bits > sign ? ~bits : bits | sign
             withUnsafeBytes(of: ordered.bigEndian) { out.append(contentsOf: $0) }
         case .string:
-            content.withUnsafeBytes { if isFolded { Fold.append($0, to: &out) } else { out.append(contentsOf: $0) } }
+            content.withUnsafeBytes {
+                if let folding { Fold.append($0, by: folding, to: &out) } else { out.append(contentsOf: $0) }
+            }
             let cut = start + Limits.indexTextBytes
             let hash = out.count > cut ? SHA256.digest(of: Array(out[start...])).bytes : nil
             if hash != nil { out.removeLast(out.count - cut) }

@@ -2,6 +2,7 @@ import Access
 import Catalogue
 import Core
 import LMDB
+import Records
 
 extension ReadView {
     /// The status of an index. One that this snapshot does not have is neither built nor usable.
@@ -18,6 +19,32 @@ extension ReadView {
         if let dropped = all.first(where: { $0.status.phase == .dropped }) { return dropped.index }
         if let sweep = try nextSweep() { return sweep }
         return isLowOnSpace ? nil : all.first { $0.status.phase == .building }?.index
+    }
+
+    /// Estimates the bytes of the twin that level 4 will give the index, by the dataset's first records. Nil if it will
+    /// get none.
+    package func bytesOfTwin(of number: UInt32) throws(StoreError) -> Int? {
+        guard !catalogue.level.foldsAllPunctuation, let (dataset, index) = catalogue.index(number),
+            index.hasFirstFolding
+        else { return nil }
+        let layout = IndexKey(index.twin(id: number), dataset.schema)
+        let prefix: [UInt8] = Applier.key(dataset.id, [])
+        var (keys, sampled): ([UInt8], Int) = ([], 0)
+        do {
+            let cursor = try reader.transaction.cursor(databases.records)
+            var more: Bool = try cursor.seek(prefix.span.bytes)
+            while more, sampled < Limits.indexStepRecords, cursor.key.starts(with: prefix) {
+                let whole: RawSpan = cursor.key
+                let key: RawSpan = whole.extracting(prefix.count..<whole.byteCount)
+                let record = try RecordView(cursor.value)
+                try record.verify(key: key)
+                _ = layout.appendEntry(of: record, key: key, to: &keys)
+                sampled += 1
+                more = try cursor.next()
+            }
+        } catch let error as LMDBError { throw .environment(error) } catch { throw .corruptRecord(dataset: dataset.id) }
+        // LMDB and the checksum add 16 bytes to a key, and a page that has split is half full.
+        return 2 * (keys.count / max(1, sampled) + 16) * Int(try figures(of: dataset.id).records)
     }
 
     /// Calls with the key of each entry from `low` on and below `high`, until `body` says false. Each is verified by

@@ -57,7 +57,10 @@ package struct CostModel: Sendable {
 
     private func cost(of command: Command) -> SpaceCost {
         switch command {
-        case .level: return SpaceCost(splitBytes: migratedBytes, copiedBytes: migratedBytes)
+        case .level:
+            let twins: Int = catalogue.datasets.reduce(0) { $0 + $1.indexes.count(where: \.hasFirstFolding) }
+            return SpaceCost(addedBytes: min(twins, Limits.indexesPerDataset) * Self.firstStepBytes)
+                + SpaceCost(splitBytes: migratedBytes, copiedBytes: migratedBytes)
         case let .catalogue(command): return cost(of: [command.change])
         case let .catalogueChanges(changes, _): return cost(of: changes)
         case .indexStep(Sweep.changes): return cost(ofSweepIn: changes, rowBytesMax: 2 * Limits.recordBytes)

@@ -32,7 +32,10 @@ package struct DuplicateSearch {
     private var found: [Group] = []
 
     /// - Parameter order: that of the scan, one of `orders(for:)`; nil for a scan by key.
-    package init(columns: [Column], order: Column? = nil) { (self.columns, self.order) = (columns, order) }
+    package init(columns: [Column], order: Column? = nil) {
+        // The node may order by either folding. Texts that are equal by the first are so by the second.
+        (self.columns, self.order) = (columns, order?.with(.two))
+    }
 
     /// The orders that bring records with the same values together. Equal texts also fold alike.
     package static func orders(for columns: [Column]) -> [Column] {
@@ -48,7 +51,7 @@ package struct DuplicateSearch {
             var found = value(column.field)
             // −0 is 0.
             if case .double(let number)? = found, number == 0 { found = .double(0) }
-            return found?.text.map { column.isFolded ? Fold.text($0) : $0 }
+            return found?.text.map { text in column.folding.map { Fold.text(text, by: $0) } ?? text }
         }
         if let order, let next = text(of: order), !current.elementsEqual(next.utf8) {
             compareRows()

@@ -42,6 +42,10 @@ extension IndexCommand {
             if dataset.summary != nil, dataset.summary?.figures == nil {
                 StandardStreams.warn("only what you may see was compared: the dataset's owner may find more duplicates")
             }
+            if columns.contains(where: { $0.folding == .one }) {
+                StandardStreams.note(
+                    "fold() ignores only ASCII punctuation here; repeat this at level 4, when the indexes are rebuilt")
+            }
             guard !groups.isEmpty else { return }
             throw CommandError.checkFailed(
                 "dataset \(dataset.code) has duplicates",
@@ -65,7 +69,7 @@ extension IndexCommand {
                     throw .usage("\(name) is the key, which is always unique", remedy: "name only fields")
                 }
                 let field = try dataset.field(named: name)
-                let column = Column(field.id, isFolded: isFolded)
+                let column = Column(field.id, folding: isFolded ? dataset.folding : nil)
                 guard isFolded ? field.kind == .string : field.kind != .bytes && field.kind != .list else {
                     throw .usage("an index cannot have \(column.text(name))", remedy: "kho index duplicates --help")
                 }

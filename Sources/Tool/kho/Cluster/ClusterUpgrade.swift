@@ -47,6 +47,10 @@ extension ClusterCommand {
                 StandardStreams.note(
                     "level \(next) begins the disclosure log: a node that cannot write it shows no personal data")
             }
+            if level == Level.three.rawValue {
+                let indexes: [IndexStatistics] = try await administration.call(.indexList, IndexListRequest())
+                if let note = Self.note(onTwinsOf: indexes) { StandardStreams.note(note) }
+            }
             // A migration must not give checksums to a state that is wrong already.
             let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
             try await administration.compare(status, until: end).check()
@@ -55,6 +59,15 @@ extension ClusterCommand {
             // Only the leader knows why not. Others would say no more than that they do not lead.
             let leading = status.leader?.endpoint.map { administration.only($0) } ?? administration
             output.print(Self.report(try await leading.reply(.clusterUpgrade, request, told: Self.told).document))
+        }
+
+        /// Names the space that level 4 needs for folded indexes; nil if there are none.
+        private static func note(onTwinsOf indexes: [IndexStatistics]) -> Message? {
+            let sizes: [Int64] = indexes.compactMap(\.twinBytes)
+            guard !sizes.isEmpty else { return nil }
+            let size: Int = Int(sizes.reduce(0, +) >> 20) + 1
+            return
+                "level 4 rebuilds each index with fold() in the background, which needs about \(size) MiB on every node"
         }
 
         private static func confirm(_ cluster: String, from level: Int64, to next: Int64) throws(CommandError) {

@@ -2,9 +2,12 @@
 @_spi(_Unicode) import Swift
 
 extension String {
-    /// The text as somebody types it in a hurry: in small letters, without tone marks and other accents, `đ` as `d`.
-    /// Everything that is neither letter nor digit is one blank. For finding, never for storing.
-    package var folded: String {
+    /// A title in a file as imports compare it: in small letters, without tone marks and other accents, `đ` as `d`.
+    /// Everything that is neither letter nor digit is one blank.
+    ///
+    /// Field names are derived from it. Unlike `Fold`, it drops footnote marks as in `STT¹`, control characters and the
+    /// bullets of symbol fonts, and ignores case in every script.
+    package var plainTitle: String {
         var out = String.UnicodeScalarView()
         var isBehindBlank = true
         for scalar in _nfd {
