@@ -18,11 +18,11 @@ enum ColumnTest {
         self = condition.map { ColumnTest($0.root, is: true, schema) } ?? .always
     }
 
-    private init(_ node: Condition.Node, is truth: Bool, isFolded: Bool = false, _ schema: Schema) {
+    private init(_ node: Condition.Node, is truth: Bool, folding: Folding? = nil, _ schema: Schema) {
         /// `set` gets the operands that can be compared. A missing attribute, or one of another kind, is UNKNOWN.
         func leaf(_ id: FieldID, _ operands: [Condition.Operand], _ set: ([Value]) -> ValueSet) -> ColumnTest {
             guard let field = schema.field(id) else { return .never }
-            let column = Column(id, isFolded: isFolded)
+            let column = Column(id, folding: folding)
             // No index has such a column, so nobody asks for its set.
             guard field.kind != .bytes, field.kind != .list else { return .among(column, .all) }
             let values = operands.compactMap { operand -> Value? in
@@ -38,7 +38,7 @@ enum ColumnTest {
         case let .among(field, operands): self = leaf(field, operands) { ValueSet($0) }
         case let .startsWith(field, operand): self = leaf(field, [operand]) { ValueSet(prefix: $0[0]) }
         case let .isNull(field): self = leaf(field, []) { _ in .null }
-        case let .folded(node): self.init(node, is: truth, isFolded: true, schema)
+        case let .folded(node, folding): self.init(node, is: truth, folding: folding, schema)
         case .key, .words: self = .opaque
         case let .not(node): self.init(node, is: !truth, schema)
         case let .and(nodes):

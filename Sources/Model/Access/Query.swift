@@ -74,7 +74,9 @@ package struct Query: Sendable {
             isUnknownField = field == nil
             return field
         }
-        do throws(ConditionError) { return try Condition.parse(filter: text, resolve: field) } catch {
+        do throws(ConditionError) {
+            return try Condition.parse(filter: text, folding: plan.folding, resolve: field)
+        } catch {
             // Only this one of the parser's messages would repeat the request.
             throw Failure(position: error.position, message: isUnknownField ? unknownField : error.message)
         }
@@ -89,7 +91,7 @@ package struct Query: Sendable {
         let (name, isFolded) = Column.parts(of: String(decoding: Array(words.joined(separator: [0x20])), as: UTF8.self))
         guard let field = plan.schema.field(named: name) else { throw Failure(message: unknownField) }
         guard !isFolded || field.kind == .string else { throw Failure(message: "only a string can be folded") }
-        return Order(column: Column(field.id, isFolded: isFolded), isDescending: isDescending)
+        return Order(column: Column(field.id, folding: isFolded ? plan.folding : nil), isDescending: isDescending)
     }
 }
 

@@ -28,7 +28,7 @@ package struct QueryShape: Equatable, Sendable {
             case let .among(field, _): "\(column(field)) IN (?)"
             case let .startsWith(field, _): "\(column(field)) STARTS WITH ?"
             case let .isNull(field): "\(column(field)) IS NULL"
-            case let .folded(node): shape(node, isFolded: true)
+            case let .folded(node, _): shape(node, isFolded: true)
             case let .key(node): shape(node)
             case let .words(columns, _): "(\(columns.map(name).joined(separator: ", "))) CONTAINS WORDS ?"
             case let .and(nodes): "(" + nodes.map { shape($0) }.joined(separator: " AND ") + ")"

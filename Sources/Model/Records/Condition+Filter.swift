@@ -12,9 +12,12 @@ extension Condition {
     /// Not for agreements: their conditions are entries of the log, and what these accept changes only with the level.
     /// The position of an error is in the text as it was given.
     package static func parse(
-        filter text: String, resolve: @escaping (String) -> FieldDefinition?
+        filter text: String, folding: Folding = .two, resolve: @escaping (String) -> FieldDefinition?
     ) throws(ConditionError) -> Condition {
-        try parse(text, allowsAttributes: false, literal: filterValue, resolve: resolve)
+        var parser = try ConditionParser(
+            text, allowsAttributes: false, level: .newest, literal: filterValue, resolve: resolve)
+        parser.folding = folding
+        return try parser.whole()
     }
 
     /// Returns the filter with each literal that only `literal` reads in the spelling that nodes of every release take.

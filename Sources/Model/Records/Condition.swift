@@ -37,7 +37,7 @@ package struct Condition: Equatable, Sendable {
         case startsWith(FieldID, Operand)
         case isNull(FieldID)
         /// One of the four above on `fold(field)`, with folded literals. In filters only, so never stored.
-        case folded(Node)
+        case folded(Node, Folding)
         /// One of the five above on `KeyColumn.id`. In filters only.
         case key(Node)
         /// Each word is in one of these strings, which may include `KeyColumn.id`. In filters only.
@@ -72,7 +72,7 @@ package struct Condition: Equatable, Sendable {
             case let .words(columns, _): for field in columns where field != KeyColumn.id { mask.insert(field) }
             case .key: break
             case let .and(nodes), let .or(nodes): nodes.forEach(visit)
-            case let .not(node), let .folded(node): visit(node)
+            case let .not(node), let .folded(node, _): visit(node)
             }
         }
         visit(root)
@@ -89,7 +89,7 @@ package struct Condition: Equatable, Sendable {
                 if operands.contains(where: { if case .attribute = $0 { true } else { false } }) { mask.insert(field) }
             case .compare, .startsWith, .isNull, .key, .words: break
             case let .and(nodes), let .or(nodes): nodes.forEach(visit)
-            case let .not(node), let .folded(node): visit(node)
+            case let .not(node), let .folded(node, _): visit(node)
             }
         }
         visit(root)
@@ -106,7 +106,7 @@ package struct Condition: Equatable, Sendable {
             case let .among(_, operands): operands.forEach(take)
             case .isNull, .key, .words: break
             case let .and(nodes), let .or(nodes): nodes.forEach(visit)
-            case let .not(node), let .folded(node): visit(node)
+            case let .not(node), let .folded(node, _): visit(node)
             }
         }
         visit(root)
@@ -151,7 +151,7 @@ package struct Condition: Equatable, Sendable {
             case let .isNull(field): "\(name(field)) IS NULL"
             case let .and(nodes): "(" + nodes.map(visit).joined(separator: " AND ") + ")"
             case let .or(nodes): "(" + nodes.map(visit).joined(separator: " OR ") + ")"
-            case let .folded(node): Condition(node).text { "fold(\(name($0)))" }
+            case let .folded(node, _): Condition(node).text { "fold(\(name($0)))" }
             case let .key(node): visit(node)
             case let .words(columns, words): "(\(columns.map(name).joined(separator: ", "))) CONTAINS WORDS '\(words.text)'"
             case let .not(node): "NOT (\(visit(node)))"

@@ -30,7 +30,7 @@ extension Condition {
         case let .compare(field, comparison, .literal(value)):
             guard let order = order(of: field, against: value, in: record, shown) else { return .unknown }
             return Truth(comparison.holds(order))
-        case let .folded(node): return evaluate(folded: node, record, shown, &context)
+        case let .folded(node, folding): return evaluate(folded: node, by: folding, record, shown, &context)
         case let .key(node): return Truth(holds(node, ofKey: context.key))
         case let .words(columns, words): return evaluate(words, in: columns, record, shown, &context)
         case let .among(field, operands):
@@ -78,20 +78,20 @@ extension Condition {
     }
 
     @inline(never)
-    private static func evaluate(folded node: Node, _ record: borrowing RecordView, _ shown: FieldMask, _ context: inout Context) -> Truth {
+    private static func evaluate(folded node: Node, by folding: Folding, _ record: borrowing RecordView, _ shown: FieldMask, _ context: inout Context) -> Truth {
         switch node {
         case let .compare(field, _, _), let .startsWith(field, _), let .among(field, _):
             guard shown.contains(field), let slot = record.slot(of: field), slot.kind == .string, slot.length >= 0 else {
                 return .unknown
             }
-            return Truth(record.content(slot).withUnsafeBytes { text in holds(node) { Fold.compare(text, with: $0) } })
+            return Truth(record.content(slot).withUnsafeBytes { text in holds(node) { Fold.compare(text, by: folding, with: $0) } })
         default: return evaluate(node, record, shown, &context)
         }
     }
 
     @inline(never)
     private static func holds(_ node: Node, ofKey key: UnsafeRawBufferPointer) -> Bool {
-        if case let .folded(node) = node { return holds(node) { Fold.compare(key, with: $0) } }
+        if case let .folded(node, folding) = node { return holds(node) { Fold.compare(key, by: folding, with: $0) } }
         return holds(node) { literal in
             var literal = literal
             return literal.withUTF8 { (lexicographic(key, UnsafeRawBufferPointer($0)), key.starts(with: $0)) }

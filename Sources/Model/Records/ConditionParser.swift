@@ -43,6 +43,7 @@ struct ConditionParser {
     let level: Level
     let literal: Condition.LiteralReader?
     let resolve: (String) -> FieldDefinition?
+    var folding: Folding = .two
     var next = 0
     var nodes = 0
     private var wordColumns: Int = 0
@@ -125,7 +126,7 @@ struct ConditionParser {
         guard field.kind == .string else { throw fail("only a string can be folded") }
         next += 1
         guard take(symbol: ")") else { throw fail("expected )") }
-        return try marking(Self.folded(try comparison(of: field)), ifKey: field)
+        return try marking(folded(try comparison(of: field)), ifKey: field)
     }
 
     /// The field or key that the current token names.
@@ -198,18 +199,18 @@ struct ConditionParser {
         return .and([.compare(field.id, .greaterOrEqual, low), .compare(field.id, .lessOrEqual, try operand(field))])
     }
 
-    private static func folded(_ node: Condition.Node) -> Condition.Node {
+    private func folded(_ node: Condition.Node) -> Condition.Node {
         func fold(_ operand: Condition.Operand) -> Condition.Operand {
-            if case let .literal(.string(text)) = operand { .literal(.string(Fold.text(text))) } else { operand }
+            if case let .literal(.string(text)) = operand { .literal(.string(Fold.text(text, by: folding))) } else { operand }
         }
         return switch node {
         case let .not(inner): .not(folded(inner))
         case let .and(bounds): .and(bounds.map { folded($0) })
         case .words: node
-        case let .compare(field, comparison, operand): .folded(.compare(field, comparison, fold(operand)))
-        case let .among(field, operands): .folded(.among(field, operands.map(fold)))
-        case let .startsWith(field, operand): .folded(.startsWith(field, fold(operand)))
-        default: .folded(node)
+        case let .compare(field, comparison, operand): .folded(.compare(field, comparison, fold(operand)), folding)
+        case let .among(field, operands): .folded(.among(field, operands.map(fold)), folding)
+        case let .startsWith(field, operand): .folded(.startsWith(field, fold(operand)), folding)
+        default: .folded(node, folding)
         }
     }
 

@@ -30,7 +30,7 @@ package struct FilterTemplate {
     private static func columns(of node: Condition.Node) -> [Column]? {
         switch node {
         case let .compare(field, .equal, .literal): return [Column(field)]
-        case let .folded(.compare(field, .equal, .literal)): return [Column(field, isFolded: true)]
+        case let .folded(.compare(field, .equal, .literal), folding): return [Column(field, folding: folding)]
         case let .and(nodes):
             let parts: [[Column]] = nodes.compactMap(columns)
             return parts.count == nodes.count ? Array(parts.joined()) : nil
@@ -50,7 +50,9 @@ package struct FilterTemplate {
                 guard lexer.take(terms[slot].before), let token = try? lexer.next(),
                     var value = try? token.value(for: terms[slot].field, level: .newest, literal: Condition.filterValue)
                 else { return nil }
-                if columns[slot].isFolded, case let .string(text) = value { value = .string(Fold.text(text)) }
+                if let folding = columns[slot].folding, case let .string(text) = value {
+                    value = .string(Fold.text(text, by: folding))
+                }
                 values.append(value)
             }
             return lexer.take(tail) && lexer.isAtEnd ? values : nil
@@ -61,7 +63,7 @@ package struct FilterTemplate {
     package func filter(with literals: [Value]) -> Condition {
         func term(_ slot: Int) -> Condition.Node {
             let node: Condition.Node = .compare(columns[slot].field, .equal, .literal(literals[slot]))
-            return columns[slot].isFolded ? .folded(node) : node
+            return columns[slot].folding.map { .folded(node, $0) } ?? node
         }
         return Condition(columns.count == 1 ? term(0) : .and(columns.indices.map(term)))
     }

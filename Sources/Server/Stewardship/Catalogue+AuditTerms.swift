@@ -47,7 +47,7 @@ extension Catalogue {
             case .among(let field, let operands): .among(field, operands.map { masked($0, field) })
             case .startsWith(let field, let operand): .startsWith(field, masked(operand, field))
             case .isNull, .key, .words: node
-            case .folded(let inner): .folded(masked(inner))
+            case .folded(let inner, let folding): .folded(masked(inner), folding)
             case .not(let inner): .not(masked(inner))
             case .and(let nodes): .and(nodes.map(masked))
             case .or(let nodes): .or(nodes.map(masked))

@@ -28,10 +28,18 @@ extension ReadView {
             index.hasFirstFolding
         else { return nil }
         let layout = IndexKey(index.twin(id: number), dataset.schema)
-        let prefix: [UInt8] = Applier.key(dataset.id, [])
+        let keyBytes: Int = try Self.meanKeyBytes(layout, in: dataset.id, reader.transaction, databases)
+        // LMDB and the checksum add 16 bytes to a key, and a page that has split is half full.
+        return 2 * (keyBytes + 16) * Int(try figures(of: dataset.id).records)
+    }
+
+    private static func meanKeyBytes(
+        _ layout: IndexKey, in dataset: DatasetID, _ transaction: borrowing ReadTransaction, _ databases: Databases
+    ) throws(StoreError) -> Int {
+        let prefix: [UInt8] = Applier.key(dataset, [])
         var (keys, sampled): ([UInt8], Int) = ([], 0)
         do {
-            let cursor = try reader.transaction.cursor(databases.records)
+            let cursor = try transaction.cursor(databases.records)
             var more: Bool = try cursor.seek(prefix.span.bytes)
             while more, sampled < Limits.indexStepRecords, cursor.key.starts(with: prefix) {
                 let whole: RawSpan = cursor.key
@@ -42,9 +50,8 @@ extension ReadView {
                 sampled += 1
                 more = try cursor.next()
             }
-        } catch let error as LMDBError { throw .environment(error) } catch { throw .corruptRecord(dataset: dataset.id) }
-        // LMDB and the checksum add 16 bytes to a key, and a page that has split is half full.
-        return 2 * (keys.count / max(1, sampled) + 16) * Int(try figures(of: dataset.id).records)
+        } catch let error as LMDBError { throw .environment(error) } catch { throw .corruptRecord(dataset: dataset) }
+        return keys.count / max(1, sampled)
     }
 
     /// Calls with the key of each entry from `low` on and below `high`, until `body` says false. Each is verified by
