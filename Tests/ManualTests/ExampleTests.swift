@@ -11,7 +11,7 @@ import Testing
     /// The pages, in the order in which they run.
     static let pages: [String] = [
         "concepts/catalogue", "concepts/rights", "data/import", "data/export", "sharing/disclosures", "data/changes",
-        "data/indexes", "clients/bus", "clients/http-gateway", "clients/http", "clients/libraries",
+        "data/indexes", "data/filters", "clients/bus", "clients/http-gateway", "clients/http", "clients/libraries",
         "sharing/stewardship", "sharing/reports", "sharing/persons", "sharing/open-data",
     ].map { "docs/\($0).md" }
 

@@ -1369,7 +1369,8 @@ class _Connection:
         error = _error(data)
         if error.position is not None and not self.welcome.features & _FEATURE_QUESTIONS:
             node = f"node {self.welcome.node} has version {self.welcome.node_version}"
-            error.args = (f"{error.args[0]}; {node}: upgrade it to filter by words, BETWEEN or the key",)
+            said = error.args[0] + ("; " if ": " in error.args[0] else ": ")
+            error.args = (f"{said}{node}: upgrade it to filter by words, BETWEEN or the key",)
         return error
 
     def begin(self, opcode: int, body: bytes, until: float) -> _Request:

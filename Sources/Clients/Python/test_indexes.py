@@ -46,6 +46,13 @@ class Indexes(Scripted):
         self.assertRaisesRegex(kho.KhoError, "KHO-1010 node n1", self.client.count_by, "d", "name")
         self.assertEqual(self.script, [lose])
 
+    def test_a_refused_filter_says_what_an_older_node_lacks(self):
+        refusal = struct.pack(">HBBIHHBI", 3003, 6, 0, 0, 0xFFFF, 0, 0, 5) + bytes(8)
+        self.features, self.script = kho._FEATURES & ~kho._FEATURE_QUESTIONS, [lambda _: (kho._ERROR, refusal)] * 2
+        where, advice = "name CONTAINS WORDS 'an'", 'KHO-3003 .*near "CONTAINS": node n1 .*upgrade it'
+        self.assertRaisesRegex(kho.Invalid, advice, list, self.client.scan("d", where=where))
+        self.assertRaisesRegex(kho.Invalid, advice, self.client.count, "d", where=where)
+
     def test_an_older_node_gets_no_erasure(self):
         self.features, self.script = kho._FEATURE_WATCH | kho._FEATURE_ORDER_AND_GROUPS, [lose]
         self.assertRaisesRegex(kho.KhoError, "KHO-1010 .*cannot erase", self.client.erase, "d", "k")

@@ -26,7 +26,12 @@ package struct MaskedRecord: ~Escapable {
     /// The client's filter, on what is shown: a withheld field is UNKNOWN.
     package func fulfils(_ filter: Condition) -> Bool {
         var foldedBytes: Int = 0
-        return filter.evaluate(record, key: key, shown: mask, foldedBytes: &foldedBytes) == .true
+        return fulfils(filter, foldedBytes: &foldedBytes)
+    }
+
+    /// The same, and adds the bytes in which it has looked for words.
+    package func fulfils(_ filter: Condition, foldedBytes: inout Int) -> Bool {
+        filter.evaluate(record, key: key, shown: mask, foldedBytes: &foldedBytes) == .true
     }
 
     /// Appends the record's bytes as the principal may see them, behind so many zeros for what the caller sets before them. `requested`: the fields asked for, nil for all.

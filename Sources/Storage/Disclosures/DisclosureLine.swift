@@ -56,7 +56,7 @@ package struct DisclosureLine: Equatable, Sendable {
     /// An `asked` line has prefix, from, to and filter here. `explained` and `searched` have the options except key and
     /// person.
     package var selection: [Criterion] = []
-    /// An `asked` line has the keys of the one person whom its key bounds single out.
+    /// An `asked` line has the keys that its filter names, and those of the one person whom its key bounds single out.
     package var keys = TextList()
     /// The keys were absent or hidden, and are written as `notFound`.
     package var isNotFound = false

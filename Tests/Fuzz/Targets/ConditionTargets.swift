@@ -20,6 +20,16 @@ let conditionTargets = [
             ].map { Array($0.utf8) }
         }),
     FuzzTarget(
+        name: "filter-text", run: { try checkFilter($0) },
+        seeds: {
+            [
+                "a CONTAINS WORDS 'Nguyễn an'",
+                "(a, key) NOT CONTAINS WORDS 'M’gar 24' OR b NOT BETWEEN 1 AND 5",
+                "key IN ('x', 'y') AND fold(key) BETWEEN 'A' AND 'z'",
+                "f > '2026-12-31T15:00:00+07:00' OR key LIKE 'f%'",
+            ].map { Array($0.utf8) }
+        }),
+    FuzzTarget(
         name: "condition-codec",
         run: { try expectStable("Condition", $0, decode: { try Condition(decoding: $0) }, encode: { $0.encoded() }) },
         seeds: {
@@ -34,6 +44,30 @@ private let fields = [
     FieldDefinition(id: FieldID(7), name: "g", kind: .double), FieldDefinition(id: FieldID(8), name: "h", kind: .bytes),
 ]
 private let names = [FieldID: String](uniqueKeysWithValues: fields.map { ($0.id, $0.name) })
+
+private func column(_ name: String) -> FieldDefinition? {
+    let schema: Schema = Schema(version: 1, fields: fields)
+    return schema.field(named: name) ?? KeyColumn.resolve(name, keyName: "key", beside: schema)
+}
+
+/// Evaluates the text as a filter on a record that has this text as its key and its field `a`, and looks for its words.
+private func checkFilter(_ bytes: [UInt8]) throws {
+    guard let text = String(validating: bytes, as: UTF8.self), TextRules.isNFC(text) else { return }
+    let record: [UInt8] = RecordCodec.encode(
+        key: [65], schemaVersion: 1, modifiedAt: LogIndex(1), time: .zero, fields: [(FieldID(1), .string(text), .string)])
+    func truth(_ text: String) throws -> Truth? {
+        guard let filter = try? Condition.parse(filter: text, resolve: column) else { return nil }
+        var foldedBytes: Int = 0
+        return filter.evaluate(try RecordView(record.span.bytes), key: bytes.span.bytes, shown: .all, foldedBytes: &foldedBytes)
+    }
+    let unquoted: String = String(decoding: bytes.map { $0 == UInt8(ascii: "'") ? 0x20 : $0 }, as: UTF8.self)
+    if try truth("a CONTAINS WORDS '\(unquoted)'") == .false { throw FuzzFinding(what: "a text lacks its own words") }
+    guard try truth(text) != nil else { return }
+    let respelt: String = try Condition.respelt(filter: text, resolve: column)
+    guard try Condition.parse(filter: respelt, resolve: column) == Condition.parse(filter: text, resolve: column) else {
+        throw FuzzFinding(what: "\(respelt) means something else")
+    }
+}
 
 private func parse(_ text: String) throws(ConditionError) -> Condition {
     try Condition.parse(text) { name in fields.first { $0.name.utf8.elementsEqual(name.utf8) } }

@@ -85,6 +85,22 @@ extension ClientTests {
             await node.stop()
         }
 
+        @Test(arguments: [Feature.all, Feature.all & ~Feature.questions])
+        func aRefusedFilterSaysWhatAnOlderNodeLacks(_ features: UInt64) async throws {
+            var behaviour: ScriptedNode.Behaviour = .init(features: features)
+            behaviour.script = { seen, connection in
+                connection.send(WireError(.invalidCondition, position: 5), seen.stream)
+            }
+            let node = try await ScriptedNode.start(behaviour)
+            let (client, selection) = (try client(node), Selection(filter: "name CONTAINS WORDS 'an'"))
+            let scanned = await #expect(throws: KhoError.self) { for try await _ in client.scan(dataset, selection) {} }
+            let counted = await #expect(throws: KhoError.self) { try await client.count(dataset, selection) }
+            #expect(scanned == counted)
+            #expect(counted?.description.contains(/^KHO-3003.*truy-van-1.*upgrade/) == (features != Feature.all))
+            client.close()
+            await node.stop()
+        }
+
         @Test func anOlderNodeGetsNoErasure() async throws {
             var older: ScriptedNode.Behaviour = .init(features: Feature.watch | Feature.orderAndGroups)
             older.script = { seen, connection in connection.send(SessionOpened(session: SessionID(1)), seen.stream) }

@@ -81,6 +81,43 @@ import Testing
         #expect(ways.allSatisfy { $0?.plan.count == 1 && $0?.countsEntries == false })
     }
 
+    @Test func wordsAndKeysPermitNoIndexAndNoCountByEntries() throws {
+        let world = try QuestionWorld(
+            seed: 7, rights: withheld.map { Right(fields: $0.fields, condition: $0.condition ?? "day > 0") })
+        try world.index([["name"], ["fold(name)"], ["commune", "name"], ["commune"]])
+        try world.set(QuestionWorld.keys.map { ($0, world.row()) })
+        let terms: [String] = [
+            "name CONTAINS WORDS 'an'", "(name, commune, key) CONTAINS WORDS 'an 220'", "commune CONTAINS WORDS '219'",
+            "key BETWEEN 'k1' AND 'k4'", "key IN ('k1', 'k2', 'k3', 'k4', 'k5', 'k6', 'k7')", "fold(key) > 'K3'",
+        ].flatMap { [$0, "NOT \($0)"] }
+        func ways(_ filters: [String]) throws -> [QuestionWorld.Way?] {
+            try compare(filters.flatMap { [Asked(filter: $0), Asked(action: .count, filter: $0)] }, in: world)
+        }
+        #expect(try ways(terms + terms.map { "commune = '219' OR \($0)" }).allSatisfy { $0?.plan == [] })
+        let narrowed: [QuestionWorld.Way?] = try ways(terms.map { "commune = '219' AND \($0)" })
+        #expect(narrowed.allSatisfy { $0?.plan.isEmpty == false && $0?.countsEntries == false })
+    }
+
+    @Test func betweenIsServedLikeItsTwoComparisons() throws {
+        let questions = ["name BETWEEN 'a' AND 'b'", "name NOT BETWEEN 'a' AND 'b'"].map { Asked(filter: $0) }
+        let index = ["commune", "name"]
+        #expect(try served(questions, by: [["name"]], under: withheld) == [[], []])
+        #expect(try served(questions, by: [["name"], index], under: withheld) == [index, index])
+    }
+
+    @Test func aHiddenFieldInWordsOrBetweenIsRefusedLikeAnUnknownOne() throws {
+        let plan: AccessPlan = try QuestionWorld(seed: 7, rights: withheld).plan()
+        for form in ["? CONTAINS WORDS 'x'", "(key, ?) CONTAINS WORDS 'x'", "? BETWEEN 'a' AND 'b'"] {
+            let failures: [Query.Failure?] = ["secret", "fee", "nobody"].map { name in
+                #expect(throws: Query.Failure.self) {
+                    try Query(.scan, filter: form.replacing("?", with: name), through: plan)
+                }
+            }
+            #expect(
+                failures.allSatisfy { $0?.message == failures[2]?.message && $0?.position == failures[2]?.position })
+        }
+    }
+
     @Test func overlappingGrantsOnAHiddenField() throws {
         let rights = ["commune IN ('219', '220')", "commune = '220'", "commune = '221' AND day > 0"].map {
             Right(fields: ["day", "name"], condition: $0)

@@ -513,6 +513,23 @@ public final class ClientTest {
         check(node.count("SCAN") + node.count("COUNT") == 0, node.received.toString());
     }
 
+    @Case
+    void aRefusedFilterSaysWhatAnOlderNodeLacks() throws Exception {
+        ScriptedNode node = node("node");
+        node.features = Requests.FEATURES & ~Requests.FEATURE_QUESTIONS;
+        node.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.SCAN.number && frame.opcode != Opcode.COUNT.number) return false;
+            peer.send(Opcode.ERROR, frame.stream, new Output(64).u16(3003).u8(6).u8(0).u32(0).u16(0xFFFF).u16(0).u8(0)
+                    .u32(5).string16("error").string16("lỗi").string16("").string16("expected a comparison"));
+            return true;
+        };
+        Kho kho = client(node);
+        Query query = Query.all().where("name CONTAINS WORDS 'an'");
+        String scanned = fails(KhoException.Invalid.class, () -> kho.scan("d", query)).getMessage();
+        check(scanned.matches("KHO-3003.*CONTAINS.*comparison; node .*upgrade it.*"), scanned);
+        check(fails(KhoException.Invalid.class, () -> kho.count("d", query)).getMessage().equals(scanned), "count");
+    }
+
     // Writing.
 
     @Case

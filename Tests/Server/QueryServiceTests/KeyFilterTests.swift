@@ -1,0 +1,73 @@
+import Core
+import Records
+import TestSupport
+import Testing
+import Wire
+
+@testable import Disclosures
+@testable import QueryService
+
+/// The `asked` lines and the charges of filters by the key and by words.
+@Suite(.serialized) struct KeyFilterTests {
+    /// `near` sees `p0` and `p2`; `p1` is hidden.
+    @Test func aFilterOnPersonalKeysIsLoggedWithThoseThatItSinglesOut() async throws {
+        let world: World = try await World.logged()
+        let near: Asker = try await Asker(world, as: "near", about: "people")
+        let cases: [(filter: String, count: UInt64, keys: [String])] = [
+            ("key = 'p0'", 1, ["p0"]), ("key IN ('p2', 'p1', 'o''x')", 1, ["o'x", "p1", "p2"]),
+            ("key = 'p0' OR district = 'none'", 1, ["p0"]), ("key <> 'p2'", 1, ["p2"]), ("key > 'p1'", 1, ["p2"]),
+            ("key BETWEEN 'p1' AND 'p1'", 0, ["p1"]), ("key LIKE 'p%'", 2, []), ("fold(key) < 'Q'", 2, []),
+            ("(district, key) CONTAINS WORDS 'x'", 0, []), ("illness CONTAINS WORDS 'x'", 0, []),
+            ("illness BETWEEN 'A' AND 'Z'", 2, []),
+        ]
+        for (filter, count, keys) in cases {
+            #expect(try await near.count(Selection(filter: filter)).records == count, "\(filter)")
+            #expect(try await near.scan(Selection(filter: filter), fields: [1]).error == nil)
+            let lines: [DisclosureLine] = try world.lines().filter { $0.selection.last?.value == filter }
+            #expect(lines.map(\.event) == [.asked, .asked], "\(filter)")
+            #expect(lines.allSatisfy { $0.keys.strings == keys && $0.persons.strings == keys }, "\(filter)")
+        }
+        for (person, lines) in [("p0", 4), ("p1", 6), ("o'x", 2), ("p3", 0)] {
+            #expect(try found(person, in: world) == lines, "\(person)")
+        }
+        await world.stop()
+    }
+
+    /// The `asked` lines that a search for the person finds.
+    private func found(_ person: String, in world: World) throws -> Int {
+        var query: LogQuery = LogQuery()
+        query.person = person
+        let matcher: LineMatcher = LineMatcher(query, showsAll: false)
+        return try world.lines().count { $0.event == .asked && matcher.row(of: $0) != nil }
+    }
+
+    @Test func keysThatAreNotPersonalNameTheirPersonsBesideAPersonalField() async throws {
+        let world: World = try await World.logged()
+        let near: Asker = try await Asker(world, as: "near")
+        let keys: String = [0, 1, 3].map { "'\(String(decoding: World.key($0), as: UTF8.self))'" }.joined(
+            separator: ",")
+        #expect(try await near.count(Selection(filter: "key IN (\(keys))")).records == 2)
+        #expect(try world.lines().isEmpty)
+        #expect(try await near.count(Selection(filter: "key IN (\(keys)) AND owner CONTAINS WORDS 'x'")).records == 0)
+        let persons: [String?] = try #require(try world.lines().last).persons.texts
+        #expect(persons.map { $0 == nil } == [false, true, false])
+        for case let person? in persons { #expect(try found(person, in: world) == 1) }
+        await world.stop()
+    }
+
+    @Test func atTheDailyLimitAShownAHiddenAndAnAbsentKeyAreRefusedAlike() async throws {
+        let world: World = try await World.logged(settings: TestClock().set)
+        try await world.change(.agreement, ["code": "near-people", "recordsADay": 1])
+        let near: Asker = try await Asker(world, as: "near", about: "people")
+        #expect(try await near.count(Selection(filter: "key IN ('p0', 'p2')")).records == 2)
+        for filter in ["key = 'p0'", "key = 'p1'", "key = 'p9'", "key CONTAINS WORDS 'p0'"] {
+            #expect(
+                try await refusal { try await near.count(Selection(filter: filter)) } == WireError.limitReached.number)
+            #expect(
+                try await near.scan(Selection(filter: filter), fields: []).error?.number
+                    == WireError.limitReached.number)
+        }
+        #expect(try await near.count(Selection(filter: "district CONTAINS WORDS '219'")).records == 2)
+        await world.stop()
+    }
+}
