@@ -66,6 +66,10 @@ def excuse(failure, case, response):
         broken = re.findall(r"violates `(\w+)`(?: at (\S+))?", failure.message)
         is_lost = broken and all(rule == "type" or place == "/properties/file" for rule, place in broken)
         return "a form has no types: a number is text, and a list is a repeated option" if is_lost else None
+    if failure.code == INVALID_BUT_TAKEN:
+        broken = re.findall(r"violates `(\w+)`(?: at (\S+))?", failure.message)
+        if broken and all(rule == "type" and "/money" in place for rule, place in broken):
+            return "a decimal may be a number too" if type(case.body["fields"]["money"]) in (int, float) else None
     is_forbidden = (
         failure.code == UNDECLARED_METHOD and failure.method in WRITES and response.status_code in (400, 403, 415)
     )

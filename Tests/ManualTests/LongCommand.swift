@@ -69,6 +69,8 @@ struct LongCommand {
         .shortened(
             #"Tests/Delays/run '^ReplicaTests\.' 5 200"#, to: "Tests/Delays/run LaneThreadTests 2 200",
             since: "a round of these tests takes minutes"),
+        .read("Tests/HTTP/Browser/run public", since: "installs Chromium and Datasette"),
+        .read("Tests/HTTP/try-csharp", since: "installs .NET"),
         .read("Tests/Fuzz/run csv 60", since: fuzzing),
         .read("Tests/Fuzz/run all 60", since: fuzzing),
         .read("Tests/Simulator/bugs --only VOTE_FORGOTTEN", since: "builds the search with a bug"),

@@ -276,9 +276,9 @@ extension ProcessTests {
             #expect(try http.ask(target, as: http.owner, method: "DELETE").status == 204)
         }
 
-        /// Decomposed letters, bytes that are no UTF-8, escapes that are none, and too many bytes.
+        /// Bytes that are no UTF-8, escapes that are none, and too many bytes.
         @Test(arguments: [
-            "e%CC%82%CC%81", "%FF", "%C0%AF", "%ED%A0%80", "%", "%2", "%GG", String(repeating: "a", count: 508),
+            "%FF", "%C0%AF", "%ED%A0%80", "%", "%2", "%GG", String(repeating: "a", count: 508),
         ])
         func whatNoKeyCanBeIsRefused(_ part: String) async throws {
             let http = try await HTTPWorld.ready()

@@ -92,9 +92,9 @@ import Testing
         #expect(waysBack == [[], [records, records], [records, records]])
     }
 
-    @Test(arguments: [("dang+van", 60), ("%C4%90%E1%BA%B6NG", 60), ("+qua%CC%81n+s07", 10), ("van", 0)])
+    @Test(arguments: [("dang+van", 60), ("%C4%90%E1%BA%B6NG", 60), ("+qua%CC%81n+s07", 10), ("ang", 0)])
     func aSearchMatchesTheBeginningWithOrWithoutToneMarks(_ text: String, _ found: Int) async throws {
-        let pages = try await Visitor(served).walk(from: "\(records)?q=\(text)", by: "Next page")
+        let pages = try await Visitor(served).walk(from: "\(records)?in=name&q=\(text)", by: "Next page")
         #expect(pages.flatMap(\.keys).count == found && pages[0].text.contains("Matches the beginning"))
         #expect(pages[0].text.contains(found == 0 ? "No record matches." : " of \(found)"))
     }
@@ -150,7 +150,6 @@ import Testing
     @Test func aColumnWithAnIndexSortsBothWays() async throws {
         let visitor = try Visitor(served)
         let first = try await visitor.open(records)
-        #expect(first.links.map(\.text).filter { $0.hasSuffix("↕") } == ["name ↕", "staff ↕"])
         let up = try await visitor.walk(from: first.link("staff ↕"), by: "Next page")
         #expect(up.flatMap(\.keys) == Self.shops.reversed())
         let down = try await visitor.walk(from: up[0].link("staff ↑") + "&f.active=true", by: "Next page")
@@ -190,7 +189,7 @@ import Testing
             #expect(SeenPage(SeenPage.pieces(of: record.html, from: "<h1>", to: "</h1>")[0]).text == text)
             let same = try await visitor.open(record.link("records with this value"))
             #expect(same.keys == [text])
-            let found = try await visitor.open("/mo/en/datasets/odd/records?q=" + text.percentEncoded)
+            let found = try await visitor.open("/mo/en/datasets/odd/records?in=name&q=" + text.percentEncoded)
             #expect(found.keys.contains(text) && !found.keys.contains("last"))
             for page in [record, same, found] {
                 #expect(Array(page.html.utf8).firstRange(of: Array("<script".utf8)) == nil)
@@ -200,7 +199,10 @@ import Testing
         }
     }
 
-    @Test(arguments: ["records?f.%=true", "records?sort=%", "records?in=%&q=a", "values/%"])
+    @Test(arguments: [
+        "records?f.%=true", "records?sort=%", "records?in=%&q=a", "values/%", "records?eq.%=true",
+        "records?column=%&op=empty",
+    ])
     func aHiddenFieldIsAnUnknownOne(_ target: String) async throws {
         let visitor = try Visitor(served)
         let hidden = try await visitor.open("/mo/datasets/shops/" + target.replacing("%", with: "secret"))
@@ -223,8 +225,11 @@ import Testing
     @Test func aPageThatHasUsedItsStepsSaysSoAndTheNextOneGoesOn() async throws {
         let visitor = try Visitor(served) { ($0.scanSteps, $0.countSteps) = (1, 1) }
         let counting = try await visitor.walk(from: records, by: "Continue counting")
-        #expect(counting.map(\.bars.count) == [8, 10] && counting[0].text.contains("Not counted yet."))
-        #expect(counting.map { $0.headers["Cache-Control"] } == [["no-store"], ["public, max-age=60"]])
+        #expect(counting.map(\.bars.count) == [8, 10, 10, 10, 10] && counting[0].text.contains("Not counted yet."))
+        #expect(
+            counting.map { $0.headers["Cache-Control"] } == Array(repeating: ["no-store"], count: 4) + [
+                ["public, max-age=60"]
+            ])
         let searching = try await visitor.walk(from: records + "?sort=name", by: "Continue the search")
         #expect(searching.flatMap(\.keys) == Self.shops)
         #expect(searching.map { $0.text.contains("The search stopped") } == [true, true, false])

@@ -64,13 +64,14 @@ import Testing
     @Test func aPageBeginsBehindAKey() throws {
         #expect(try page("").selection.from.isEmpty)
         #expect(try page("after=ab").selection.from == [97, 98, 0])
+        #expect(try page("after=e%CC%81").selection.from == [0xC3, 0xA9, 0])
         let longest = [UInt8](repeating: 97, count: Limits.recordKeyBytes)
         #expect(
             try page("after=" + String(decoding: longest, as: UTF8.self)).selection.from == longest.dropLast() + [98])
     }
 
     @Test(arguments: [
-        "limit=0", "limit=1001", "limit=a", "limit=", "limit=1&limit=2", "Limit=1", "after=e%CC%81", "prefix=e%CC%81",
+        "limit=0", "limit=1001", "limit=a", "limit=", "limit=1&limit=2", "Limit=1",
     ])
     func aWrongParameterIsRefused(_ query: String) {
         #expect(throws: Problem.self) { try page(query) }
@@ -97,8 +98,8 @@ import Testing
         let request = WebRequest(
             method: .PUT, target: try RequestTarget("/"), headers: headers,
             body: ByteBuffer(string: "{\"fields\": \(json)}"))
-        let fields = try JSONBody(request, known: ["fields"])["fields"]
-        return try? FieldValues.fields(fields, view).map(\.value)
+        let body = try JSONBody(request, known: ["fields"])
+        return try? FieldValues.fields(body["fields"], digits: body.digits?["fields"], view).map(\.value)
     }
 
     @Test(
@@ -118,7 +119,7 @@ import Testing
     func aValueIsTaken(_ json: String, _ value: Value) throws { #expect(try values(json) == [value]) }
 
     @Test(arguments: [
-        #"{"int64": 1.5}"#, #"{"int64": "1"}"#, #"{"int64": 1e18}"#, #"{"decimal": 1.5}"#, #"{"decimal": "1.234"}"#,
+        #"{"int64": 1.5}"#, #"{"int64": "1"}"#, #"{"int64": 1e18}"#, #"{"decimal": 1.501}"#, #"{"decimal": "1.234"}"#,
         #"{"date": "2026-02-29"}"#,
         #"{"timestamp": "2026-12-31"}"#, #"{"timestamp": "2026-12-31T15:00:00+7:00"}"#,
         #"{"timestamp": "2026-12-31T15:00:00+07:60"}"#,
@@ -128,6 +129,38 @@ import Testing
         "[]", "null",
     ])
     func aValueOfAnotherKindIsRefused(_ json: String) throws { #expect(try values(json) == nil) }
+
+    @Test(
+        arguments: [
+            ("12", 1_200), ("0.1", 10), ("-12.5000", -1_250), ("1.25E+3", 125_000), ("0E-8", 0),
+            ("92233720368547758.07", Int64.max), ("92233720368547758.08", nil), ("0.10000000000000000001", nil),
+            ("1e-300", nil), ("1e300", nil), ("9223372036854775807", nil),
+        ] as [(String, Int64?)])
+    func aNumberIsADecimalOnlyIfNoDigitIsLost(_ number: String, _ unscaled: Int64?) throws {
+        let expected: [Value]? = unscaled.map { [.decimal(DecimalValue(unscaled: $0, scale: 2))] }
+        #expect(try values(#"{"decimal": \#(number)}"#) == expected)
+    }
+
+    @Test(arguments: [
+        ("T00:00:00", true), ("T00:00", true), ("T00:00:00.0000000", true), ("T00:00:00Z", true),
+        ("T00:00:00.000+07:00", true), ("T00:00-05:00", true), ("T17:00:00Z", false), ("T00:00:01Z", false),
+        ("T00:00:00.0000001Z", false), ("T", false), ("Z", false), ("T00:00:00+7", false),
+    ])
+    func aDateMayHaveATimeOfZero(_ time: String, _ isTaken: Bool) throws {
+        let day = try Value(text: "2026-12-31", kind: .date)
+        #expect(try values(#"{"date": "2026-12-31\#(time)"}"#) == (isTaken ? [day] : nil))
+    }
+
+    @Test func aKeysLengthCountsAfterComposing() throws {
+        let letter: String = "e\u{323}\u{302}"
+        #expect(try RecordKey.read(String(repeating: letter, count: 169), "key").utf8.count == Limits.recordKeyBytes)
+        #expect(throws: Problem.self) { try RecordKey.read(String(repeating: letter, count: 170), "key") }
+    }
+
+    @Test(arguments: [30, 31]) func aLongTextIsComposedUpToThirtyMarksInARow(_ marks: Int) {
+        let text: String = String(repeating: "e", count: 600) + String(repeating: "\u{301}", count: marks)
+        #expect(FieldValues.composed(text).utf8.elementsEqual(text.utf8) == (marks > 30))
+    }
 
     // MARK: How much at a time
 

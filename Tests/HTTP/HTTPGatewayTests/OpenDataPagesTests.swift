@@ -107,7 +107,7 @@ import Wire
     }
 
     @Test(arguments: [
-        "f.mo=yes", "f.ten=a", "in=mo", "sort=xa", "sort=-", "sort=ten&after=a", "seen=-1", "token=*",
+        "f.mo=yes", "eq.none=a", "column=ten&op=like", "in=mo", "sort=-", "sort=ten&after=a", "seen=-1", "token=*",
         "q=LONGLONG", "in=ma&q=LONG", "after=LONG", "f.xa=LONG",
     ])
     func anAddressThatAsksForWhatIsNotOfferedIsNoChoice(_ query: String) throws {
@@ -115,9 +115,19 @@ import Wire
         #expect(RecordChoice(target.query, of: own(shops, in: .english).dataset) == nil)
     }
 
+    @Test(arguments: [(true, 4), (false, 1)])
+    func aLargeDatasetOffersOnlyTheOrdersOfIndexes(_ isSmall: Bool, _ orders: Int) throws {
+        let pages = own(shops, in: .english)
+        let bytes = RecordCodec.encode(
+            key: [97], schemaVersion: 1, modifiedAt: LogIndex(1), time: LogTime(milliseconds: 1), fields: [])
+        let found = FoundRecords(records: [try Record(decoding: bytes, key: [97])])
+        let table = pages.table(RecordListing(choice: RecordChoice(of: pages.dataset), found: found, isSmall: isSmall))
+        #expect(SeenPage(table.text).links.count { $0.target.contains("sort=") } == orders)
+    }
+
     @Test func aChoiceHasOneAddress() throws {
         let dataset = own(shops, in: .english).dataset
-        let query = try RequestTarget("/?fbclid=1&f.mo=true&sort=-ten&f.xa=1&f.xa=e%CC%81'&q=+a+").query
+        let query = try RequestTarget("/?fbclid=1&f.mo=true&sort=-ten&f.xa=1&f.xa=e%CC%81'&q=+a+&in=ten").query
         let choice = try #require(RecordChoice(query, of: dataset))
         #expect(choice.parameters(of: dataset).query == "?q=a&in=ten&f.xa=%C3%A9%27&f.mo=true&sort=-ten")
         #expect(choice.selection.filter == "xa = 'é''' AND mo = TRUE AND fold(ten) STARTS WITH 'a'")

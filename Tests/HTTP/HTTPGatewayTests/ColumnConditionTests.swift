@@ -1,0 +1,90 @@
+import Core
+import Localization
+import Records
+import Testing
+
+@testable import HTTPGateway
+
+/// What a visitor types into the forms, and the filter that it becomes.
+@Suite struct ColumnConditionTests {
+    /// A dataset with the key `ma`, a field of each kind under the kind's name, and the texts `t1` to `t8`.
+    private func dataset(hasQuestions: Bool = true) -> BrowsedDataset {
+        let columns: [(String, ValueKind)] =
+            ValueKind.allCases.map { ("\($0)", $0) } + (1...8).map { ("t\($0)", .string) }
+        let fields: [FieldDefinition] = columns.enumerated().map { index, column in
+            FieldDefinition(
+                id: FieldID(UInt16(index + 1)), name: column.0, kind: column.1, scale: column.1 == .decimal ? 3 : 0)
+        }
+        var published: PublishedDataset = OpenDataExamples.hostile
+        published.schema = Schema(version: 1, fields: fields)
+        return BrowsedDataset(published, of: OpenDataExamples.catalogue, hasQuestions: hasQuestions)
+    }
+
+    private func choice(_ query: String, hasQuestions: Bool = true) throws -> RecordChoice? {
+        RecordChoice(try RequestTarget("/" + query).query, of: dataset(hasQuestions: hasQuestions))
+    }
+
+    /// The choice of a form with a column, an operator and a value, which spaces separate here.
+    private func typed(_ form: String, in language: Language = .vietnamese) throws -> RecordChoice {
+        let parts: [String] = form.split(separator: " ", maxSplits: 2).map { String($0).percentEncoded } + [""]
+        let target = try RequestTarget("/?column=\(parts[0])&op=\(parts[1])&value=\(parts[2])")
+        return try #require(RecordChoice(target.query, of: dataset(), in: language))
+    }
+
+    @Test(arguments: [
+        ("string eq a' OR 'b", "string = 'a'' OR ''b'"), ("string in a, b", "string IN ('a', 'b')"),
+        ("string notin a, b;", "string NOT IN ('a, b')"), ("ma begins T0", "ma STARTS WITH 'T0'"),
+        ("string notempty", "NOT (string IS NULL OR string = '')"), ("list empty", "list IS NULL"),
+        ("bool eq Không", "bool = FALSE"), ("int64 ge +07", "int64 >= 7"), ("double lt 21,275", "double < 21.275"),
+        ("decimal in 1,5; 2.25", "decimal IN ('1.500', '2.250')"), ("date le 1/2/2026", "date <= '2026-02-01'"),
+        ("timestamp gt 31/12/2026", "timestamp > '2026-12-31T23:59:59.999+07:00'"),
+        (
+            "timestamp ne 31/12/2026 8:05",
+            "NOT (timestamp >= '2026-12-31T08:05:00+07:00' AND timestamp <= '2026-12-31T08:05:59.999+07:00')"
+        ),
+    ])
+    func aFormBecomesAFilterAndAnAddressForBothLanguages(_ form: String, _ filter: String) throws {
+        let chosen: RecordChoice = try typed(form)
+        #expect(chosen.selection.filter == filter)
+        #expect(try choice(chosen.parameters(of: dataset()).query) == chosen)
+    }
+
+    @Test(arguments: [
+        ("double eq 1.000", Language.vietnamese), ("decimal eq 1,000", .english), ("date eq 1/2/2026", .english),
+        ("date eq 1/2/26", .vietnamese), ("date eq 30/2/2026", .vietnamese), ("int64 eq 1 OR TRUE", .english),
+        ("double eq nan", .english), ("timestamp eq 2026-12-31 24:00", .english), ("string eq", .english),
+        ("string in ,", .english), ("bool gt yes", .english), ("int64 words 1", .english), ("string words ?", .english),
+    ])
+    func whatHasNoMeaningOrTwoIsRefusedAndKept(_ form: String, _ language: Language) throws {
+        let chosen: RecordChoice = try typed(form, in: language)
+        #expect(chosen.failure != nil && chosen.conditions.isEmpty && form.hasPrefix(chosen.draft.column + " "))
+    }
+
+    @Test func wordsAndConditionsHaveTheirLimits() throws {
+        func failure(_ start: String, _ part: String, _ count: Int) throws -> ColumnCondition.Failure? {
+            let chosen: RecordChoice = try #require(try choice(start + (1...count).map { "\(part)\($0)" }.joined()))
+            return chosen.failure
+        }
+        #expect(try [16, 17].map { try failure("?q=", "+", $0) } == [nil, .wordCount])
+        #expect(try [7, 8].map { try failure("?q=a", "&ne.int64=", $0) } == [nil, .tooMany])
+    }
+
+    @Test func theSearchNamesItsColumnsIfItLeavesSomeOut() throws {
+        let chosen: RecordChoice = try #require(try choice("?q=a&in="))
+        #expect(chosen.selection.filter == "(string, t1, t2, t3, t4, t5, t6, ma) CONTAINS WORDS 'a'")
+        let site = OpenDataPages(url: "https://data.example.vn", site: Site())
+        let form: String = DatasetPages(site: site, dataset: dataset(), language: .english).searchForm(chosen).text
+        #expect(form.contains("It looks in: string, t1, t2, t3, t4, t5, t6, ma."))
+    }
+
+    @Test func aNodeOfRelease040GetsNoNewForm() throws {
+        let old: BrowsedDataset = dataset(hasQuestions: false)
+        let chosen: RecordChoice = try #require(try choice("?q=a&gt.int64=1", hasQuestions: false))
+        #expect(chosen.selection.filter == "int64 > 1 AND fold(string) STARTS WITH 'a'")
+        #expect(chosen.byWords(old) == nil && old.counted.map(\.name) == ["bool"])
+        for query in ["?words.string=a", "?eq.ma=a", "?sort=-ma", "?sort=int64"] {
+            #expect(try choice(query, hasQuestions: false) == nil)
+            #expect(try choice(query) != nil)
+        }
+    }
+}
