@@ -4,6 +4,7 @@ import Core
 
 /// What `kho-http` parses itself. SwiftNIO parses the lines of HTTP.
 let webTargets = [
+    pageAddressTarget,
     FuzzTarget(
         name: "request-target", run: checkRequestTarget,
         seeds: {

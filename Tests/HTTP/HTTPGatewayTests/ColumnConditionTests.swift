@@ -66,7 +66,11 @@ import Testing
             return chosen.failure
         }
         #expect(try [16, 17].map { try failure("?q=", "+", $0) } == [nil, .wordCount])
-        #expect(try [7, 8].map { try failure("?q=a", "&ne.int64=", $0) } == [nil, .tooMany])
+        #expect(try [32, 33].map { try failure("?in.ma=", ";", $0) } == [nil, .tooLong])
+        #expect(
+            try [599, 600].map { try failure("?eq.t1=", String(repeating: "a", count: $0), 1) } == [nil, .tooLong])
+        #expect(try ["?q=", "?q=a"].map { try failure($0, "&words.t8=", 1) } == [nil, .tooManyWordColumns])
+        #expect(try [8, 9].map { try failure("?q=a", "&ne.int64=", $0) } == [nil, .tooMany])
     }
 
     @Test func theSearchNamesItsColumnsIfItLeavesSomeOut() throws {

@@ -151,6 +151,10 @@ import Testing
         #expect(try values(#"{"date": "2026-12-31\#(time)"}"#) == (isTaken ? [day] : nil))
     }
 
+    @Test func theKeyMayBeListedAmongTheFields() throws {
+        #expect(try view.fields(named: ["k", "date"]) == view.fields(named: ["date"]))
+    }
+
     @Test func aKeysLengthCountsAfterComposing() throws {
         let letter: String = "e\u{323}\u{302}"
         #expect(try RecordKey.read(String(repeating: letter, count: 169), "key").utf8.count == Limits.recordKeyBytes)

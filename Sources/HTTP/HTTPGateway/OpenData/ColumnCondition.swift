@@ -31,7 +31,9 @@ struct ColumnCondition: Equatable, Sendable {
         case unfitOperator
         case noValue(of: FieldDefinition)
         case wordCount
+        case tooLong
         case tooMany
+        case tooManyWordColumns
     }
 
     /// A field, or `BrowsedDataset.key`.
@@ -58,6 +60,9 @@ struct ColumnCondition: Equatable, Sendable {
         }
         let values: [String] = parts.compactMap { TypedValue.read($0, of: column, in: language) }
         guard values.count == parts.count else { throw .noValue(of: column) }
+        guard values.count <= Limits.webConditionValues,
+            values.joined(separator: ";").utf8.count <= Limits.webQuestionBytes
+        else { throw .tooLong }
         (self.column, self.comparison, self.values) = (column, comparison, values)
     }
 

@@ -12,8 +12,8 @@ extension Limits {
     static let webSmallRecords: UInt64 = 100_000
     /// Values of a text field that make it a filter.
     static let webTextFilterValues: ClosedRange<Int> = 2...30
-    /// Conditions of one table. With the search they stay within a filter's 8 terms of words.
-    static let webConditions = 7
+    /// Conditions of one table, and the values of each. Together they stay within the limits of a filter.
+    static let webConditions = 8, webConditionValues = 32
     /// Counts that are kept, and the groups that they have together: some 10 MB.
     static let webKeptCounts = 512, webKeptGroups = 131_072
     /// Milliseconds for which a count is kept after its last step.

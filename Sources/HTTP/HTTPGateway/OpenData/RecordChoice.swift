@@ -88,14 +88,17 @@ struct RecordChoice: Equatable, Sendable {
         else { return nil }
         if !draft.column.isEmpty, !add(draft, typedIn: language, dataset) { return nil }
         if failure == nil { draft = Draft() }
-        if case .words = searched, !text.isEmpty, !ColumnCondition.isSearchable(text) { failure = .wordCount }
+        if case .words(let columns) = searched, !text.isEmpty {
+            let others: Int = conditions.count(where: { $0.comparison.takesWords })
+            if columns.count + others > Limits.filterWordColumns { failure = .tooManyWordColumns }
+            if !ColumnCondition.isSearchable(text) { failure = .wordCount }
+        }
     }
 
     /// Adds a condition, or sets `failure`. Returns false for what no form sends.
     private mutating func add(_ draft: Draft, typedIn language: Language?, _ dataset: BrowsedDataset) -> Bool {
         guard let column = dataset.compared.first(where: { $0.name == draft.column }),
-            let comparison = dataset.operators.first(where: { $0.rawValue == draft.comparison }),
-            draft.value.utf8.count <= Limits.webQuestionBytes
+            let comparison = dataset.operators.first(where: { $0.rawValue == draft.comparison })
         else { return false }
         do throws(ColumnCondition.Failure) {
             let condition = try ColumnCondition(column, comparison, draft.value, typedIn: language)

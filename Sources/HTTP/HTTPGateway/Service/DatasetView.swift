@@ -28,7 +28,7 @@ package final class DatasetView: Sendable {
         }
     }
 
-    /// The fields of these names, separated by commas. Throws for one that the caller does not see.
+    /// The fields of these names, without the key, which every record has. Throws for one that the caller does not see.
     func fields(named list: [String]) throws(Problem) -> [FieldID] {
         guard list.count <= Limits.fieldsPerDataset else {
             throw .invalid("fields: a dataset has at most \(Limits.fieldsPerDataset)")
@@ -36,6 +36,7 @@ package final class DatasetView: Sendable {
         var all: [FieldID] = []
         for name in list {
             guard let field = description.schema.field(named: name) else {
+                if name.utf8.elementsEqual(description.keyName.utf8) { continue }
                 throw pause(ofField: name) ?? .invalid("fields: \(unknown(field: name))")
             }
             all.append(field.id)
