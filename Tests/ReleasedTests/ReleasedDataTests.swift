@@ -43,6 +43,15 @@ import Testing
         try compareDigests(in: scratch.path)
     }
 
+    @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
+    func level4ReplacesTheFoldedIndexesOfARelease() throws {
+        let scratch = try TemporaryFolder(prefix: "kho-released")
+        defer { scratch.remove() }
+        let result = try ChildProcess.run(
+            ReleasedData.folder + "/twins", [try BuiltPrograms.folder, scratch.path], timeoutMilliseconds: 240_000)
+        #expect(result.status == 0, "\(result.output.suffix(4_000))\(result.errors.suffix(2_000))")
+    }
+
     /// Wrong results that later releases have corrected. This one said nothing of the field that the file deletes with its
     /// values; now a node is asked, and refuses the file.
     private static let corrected: Set<String> = ["kho apply -f contents/catalogue.yaml --dry-run -o json"]

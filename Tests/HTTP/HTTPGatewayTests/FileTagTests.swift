@@ -47,6 +47,14 @@ import Testing
         #expect(tags.allSatisfy { $0.hasPrefix("\"") && $0.hasSuffix("\"") && $0.utf8.count > 20 })
     }
 
+    @Test(arguments: [("fold(ten) = 'a'", 2), ("ten = 'fold'", 1)])
+    func theFoldingChangesTheTagOfAFilterThatFolds(_ filter: String, _ tags: Int) {
+        var (query, later) = (PageQuery(), view(figures()).description)
+        (query.condition, later.folding) = (filter, .two)
+        let views: [DatasetView] = [view(figures()), DatasetView(later, policy: LogIndex(8))]
+        #expect(Set(views.compactMap { tag($0, .csv, query) }).count == tags)
+    }
+
     @Test func whatIsHiddenUnknownOrJustChangedHasNone() {
         #expect(tag(view(nil)) == nil)
         #expect(tag(view(figures(changedAt: nil))) == nil)

@@ -39,6 +39,22 @@ import Testing
         #expect(try details(["open"]).last == "it was still in force, and is not built again")
     }
 
+    @Test func anIndexAndItsTwinHaveOneLine() throws {
+        var world = try World()
+        world.catalogue.raise(to: .three, at: LogIndex(50))
+        func changes(_ indexes: Document) throws -> [String] {
+            let old = world.catalogue
+            let document: Document = ["code": "d", "indexes": indexes]
+            let result = try world.catalogue.apply(.init(kind: .dataset, document: document), at: old.policyIndex.next)
+            return CatalogueDifference(result, from: old, to: world.catalogue, at: World.now).lines.map(\.change)
+        }
+        _ = try changes([["fields": ["fold(open)"]]])
+        world.catalogue.raise(to: .four, at: LogIndex(60))
+        #expect(world.catalogue.addTwins(at: LogIndex(60)).count == 1)
+        #expect(try changes([["fields": ["fold(open)"]]]) == [])
+        #expect(try changes([]) == ["- index (fold(open))"])
+    }
+
     @Test func theExplanationNamesTheFieldThatLacksProbe() throws {
         var world = try World()
         world.catalogue.raise(to: .three, at: LogIndex(50))

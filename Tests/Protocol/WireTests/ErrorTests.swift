@@ -82,6 +82,10 @@ import Testing
         let longer = encoded(Description(info: info, datasets: datasets))
         #expect(longer == body + [0, 0, 0, 1, 0, 0, 0, 8])
         #expect(try Description(decoding: longer).datasets == datasets)
+        datasets[1].folding = .two
+        let longest = encoded(Description(info: info, datasets: datasets))
+        #expect(longest == longer + [0, 1, 0, 0, 0, 8])
+        #expect(try Description(decoding: longest).datasets.map(\.folding) == [.one, .two, .one])
     }
 
     /// Programs that were written against an earlier release meet no case that they do not know.

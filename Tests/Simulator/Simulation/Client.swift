@@ -58,13 +58,18 @@ extension World {
             if dice.permille(200) { clients[number].place = settings.voters + dice.below(settings.learners) }
             if time / 1_000_000_000 % 2 == 1, clients[number].session != .none, dice.permille(900) { return wish(number, .read) }
         }
-        if record.model.founded < foundation.count, number == 0 || settings.hasConsumers { return wish(number, .found(record.model.founded)) }
+        if record.model.founded < foundation.count, number == 0 || settings.hasConsumers || settings.hasUpgrade { return wish(number, .found(record.model.founded)) }
         if clients[number].session == .none { return wish(number, .open) }
         if dice.permille(settings.usesLeases ? 600 : 350) { return wish(number, .read) }
         if settings.usesRights, record.model.founded == foundation.count {
             if dice.permille(200) { return wish(number, .command(Workload.policy(now: record.model.applied.time.milliseconds, &dice))) }
             let token = UInt64(number) << 32 | clients[number].sequence
             if dice.permille(60) { return wish(number, .command(.write(Workload.partnersWrite(token: token, seen: clients[number].lastWritten, &dice)))) }
+        }
+        if settings.hasUpgrade,
+            let command = UpgradeWorkload.next(work: indexWork(at: reached(at: clients[number].place)), &dice)
+        {
+            return wish(number, .command(command))
         }
         if settings.hasConsumers {
             let model = record.model

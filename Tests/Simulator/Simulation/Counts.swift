@@ -53,6 +53,8 @@ extension World {
         package var rewrites = 0, rewritesOverLevels = 0, rewritesOverSteps = 0
         /// Rewrites that finished in a later term; those that a snapshot, and other causes, aborted; crashes after a switch.
         package var rewritesOverElections = 0, overtakenRewrites = 0, abortedRewrites = 0, cutRewrites = 0
+        /// Entries while the twins of indexes were built, and later ones; audited states with an unfinished twin.
+        package var entriesOfUpgrades = 0, entriesAfterUpgrades = 0, statesOfUpgrades = 0
 
         package init() {}
 
@@ -85,6 +87,8 @@ extension World {
             ("rewrites", \.rewrites), ("rewritesOverLevels", \.rewritesOverLevels), ("rewritesOverSteps", \.rewritesOverSteps),
             ("rewritesOverElections", \.rewritesOverElections), ("overtakenRewrites", \.overtakenRewrites),
             ("abortedRewrites", \.abortedRewrites), ("cutRewrites", \.cutRewrites),
+            ("entriesOfUpgrades", \.entriesOfUpgrades), ("entriesAfterUpgrades", \.entriesAfterUpgrades),
+            ("statesOfUpgrades", \.statesOfUpgrades),
         ]
         /// Only real stores are looked at.
         private static let ofStores = ["looks", "shown", "withheld"]
@@ -99,6 +103,8 @@ extension World {
         ]
         /// Only worlds with an archive count these.
         static let ofArchives: [String] = ["replays", "replayedEntries", "replayedDigests"]
+        /// Only worlds with an upgrade count these.
+        static let ofUpgrades: [String] = ["entriesOfUpgrades", "entriesAfterUpgrades", "statesOfUpgrades"]
         /// Only worlds with all features count these.
         static let ofEverything: [String] = [
             "newLimits", "changedLimits", "removedLimits", "approvedLimits", "chargedRecords",
@@ -128,13 +134,14 @@ extension World {
         /// What never happened, and should have in many worlds with all faults.
         package func missing(
             withStores: Bool, withConsumers: Bool = false, withGroups: Bool = false, withStewards: Bool = false,
-            withEverything: Bool = false, withArchives: Bool = false
+            withEverything: Bool = false, withArchives: Bool = false, withUpgrades: Bool = false
         ) -> [String] {
             var excused: [String] = Self.rare + (withStores ? [] : Self.ofStores) + (withConsumers ? Self.ofModels : Self.ofConsumers)
                 + (withGroups ? [] : Self.ofGroups) + (withStewards ? [] : Self.ofStewards)
                 + (withEverything ? [] : Self.ofEverything)
             if !withEverything { excused += Self.ofDisturbedRewrites }
             excused += withArchives ? Self.ofModels : Self.ofArchives
+            excused += withUpgrades ? Self.ofModels + Self.ofStores : Self.ofUpgrades
             return Self.named.filter { self[keyPath: $0.path] == 0 && !excused.contains($0.name) }.map(\.name)
         }
 

@@ -68,7 +68,10 @@ struct ModelState {
             return found(1, entry)
         case let .catalogue(command):
             guard founded > 0 else { return .rejected(Rejection(.unauthenticated)) }
+            if command.change.document["code"] == "places" { return found(6, entry) }
             return change(command.change, entry)
+        // Only `UpgradeWorkload` has this level, and the dataset `places`.
+        case .level(.three, _): return found(5, entry)
         case .level:
             policy.isRaised = true
             return found(7, entry)
@@ -187,7 +190,11 @@ struct ModelState {
     private mutating func apply(_ write: WriteCommand, _ entry: LogEntry) -> CommandOutcome {
         guard knows(write.principal) else { return .rejected(Rejection(.unauthenticated)) }
         guard !write.operations.isEmpty else { return .rejected(Rejection(.invalid)) }
-        // The load of this dataset is the last step of the foundation.
+        // The load of each of these datasets is the last step of its foundation.
+        if write.operations[0].dataset == UpgradeWorkload.dataset {
+            founded = UpgradeWorkload.foundation.count
+            return .written(entry.index)
+        }
         if write.operations[0].dataset == StewardsWorkload.bulk {
             founded = 10
             return bulk.write(write.operations, at: entry) ? .written(entry.index) : .rejected(Rejection(.duplicate, operation: 0))

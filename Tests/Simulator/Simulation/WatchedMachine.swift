@@ -59,6 +59,7 @@ final class WatchedMachine: StateMachine, @unchecked Sendable {
         }
         let outcomes = try machine.stage(entries)
         for (entry, outcome) in zip(entries, outcomes) { world.record.applied(entry, outcome, by: node, world) }
+        try world.upgrade?.apply(entries)
         world.counts.applied += entries.count
         if let last = entries.last { staged = LogPosition(index: last.index, term: last.term) }
         return outcomes
@@ -106,7 +107,8 @@ final class WatchedMachine: StateMachine, @unchecked Sendable {
         do throws(StoreError) {
             let text = try store.withReadView { view throws(StoreError) in
                 if world.settings.hasStewards { try world.audit(view, of: node) }
-                return try view.figures().filter { $0.figures.records > 0 && $0.dataset != StewardsWorkload.bulk }.map { "\($0.dataset) \($0.figures.records) \($0.figures.digest)" }
+                try world.upgrade?.audit(view, of: node)
+                return try view.figures().filter { $0.figures.records > 0 && ![StewardsWorkload.bulk, UpgradeWorkload.dataset].contains($0.dataset) }.map { "\($0.dataset) \($0.figures.records) \($0.figures.digest)" }
                     .joined(separator: ";")
             }
             world.record.compare(figures: text, at: index, of: node, world)

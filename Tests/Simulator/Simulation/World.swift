@@ -23,6 +23,7 @@ package final class World: @unchecked Sendable {
     var wrongClocks: WrongClocks
     var record: Record
     var archive: SimulatedArchive?
+    var upgrade: UpgradeCheck?
     var rewrites: SimulatedRewrites?
     /// The commands that the world begins with.
     let foundation: [Command]
@@ -56,6 +57,8 @@ package final class World: @unchecked Sendable {
             let sensitivity: String = settings.hasEverything ? "personal" : "internal"
             foundation = ChangesWorkload.foundation(isOpen: consumerDice.permille(150), countIs: sensitivity)
                 + (settings.hasStewards ? StewardsWorkload.foundation : [])
+        } else if settings.hasUpgrade {
+            foundation = UpgradeWorkload.foundation
         } else {
             foundation = settings.usesRights ? Workload.withPartner(isOpen: settings.isOpenAtFirst) : Workload.withOwner
         }
@@ -74,6 +77,9 @@ package final class World: @unchecked Sendable {
         if settings.defect == .syncDoesNothing { nodes[0].disk.isForgetful = true }
         makeFolders()
         if settings.hasArchive, let base { archive = SimulatedArchive(self, in: base) }
+        if settings.hasUpgrade, let base {
+            do { upgrade = try UpgradeCheck(self, in: base) } catch { fail("no store for the upgrade: \(error)") }
+        }
         if settings.hasEverything { rewrites = SimulatedRewrites(self) }
         for node in nodes where !node.isSpare { start(node) }
         for number in 0..<settings.clients {

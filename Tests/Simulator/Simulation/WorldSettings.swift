@@ -53,6 +53,8 @@ package struct WorldSettings: Sendable {
     private(set) var hasEverything: Bool = false
     /// Whether two nodes archive, and the archive is replayed at the end. No seed chooses that.
     private(set) var hasArchive: Bool = false
+    /// Whether the level goes from 3 to 4 with folded indexes. No seed chooses that.
+    private(set) var hasUpgrade: Bool = false
     var hasPartner: Bool { usesRights || hasConsumers }
     /// Whether the partner is shown a part of every record before anything is agreed on.
     let isOpenAtFirst: Bool
@@ -161,6 +163,9 @@ package struct WorldSettings: Sendable {
         (usesRights, hasStewards, usesGroups, hasEverything) = (false, true, true, true)
         faults.insert(.clock)
     }
+
+    /// Gives a world with real stores an upgrade, in place of a partner.
+    package mutating func turnUpgradeOn() { (usesRights, mayHaveConsumers, hasUpgrade) = (false, false, true) }
 
     /// Gives a world with real stores an archive, and digests for it.
     package mutating func turnArchiveOn() {

@@ -30,6 +30,8 @@ struct Arguments {
     var hasEverything: Bool = false
     /// Two nodes archive, and the archive is replayed.
     var hasArchive: Bool = false
+    /// The level goes from 3 to 4 with folded indexes.
+    var hasUpgrade: Bool = false
     var isTraced = false
     var isHelp = false
     /// It is a failure if something never happened that should have.
@@ -56,6 +58,7 @@ struct Arguments {
           --groups            nodes gather their clients' commands and propose them together; without it one by one
           --everything        --stewards and --groups, with daily limits, replaced unique indexes, rewrites and the fault clock
           --archive           real stores; two nodes archive, and the archive is replayed to random indexes
+          --upgrade           real stores go from level 3 to 4 with folded indexes; not with consumers
           --jobs J            processes at a time (default 1)
           --demand-all        fails if something that is counted never happened; by itself from 1,000 seeds of 10,000 events or more
                               on, if nothing was said of faults and haste
@@ -96,6 +99,7 @@ struct Arguments {
             case "--groups": usesGroups = true
             case "--everything": (hasConsumers, hasStewards, usesGroups, hasEverything) = (true, true, true, true)
             case "--archive": hasArchive = true
+            case "--upgrade": hasUpgrade = true
             case "--trace": isTraced = true
             case "--demand-all": demandsAll = true
             case "--cut-map": cutsMapOf = try number(word)
@@ -108,6 +112,7 @@ struct Arguments {
             }
         }
         guard isHelp || (seed == nil) != (seeds == nil) else { throw UsageError(text: "either --seed or --seeds is wanted") }
+        if hasUpgrade, hasConsumers { throw UsageError(text: "--upgrade does not go with consumers") }
         if isTraced, seed == nil { throw UsageError(text: "--trace goes with --seed") }
     }
 
@@ -139,6 +144,7 @@ struct Arguments {
         if usesGroups { words.append("--groups") }
         if hasEverything { words.append("--everything") }
         if hasArchive { words.append("--archive") }
+        if hasUpgrade { words.append("--upgrade") }
         if let cutsMapOf { words += ["--cut-map", "\(cutsMapOf)"] }
         return words
     }
@@ -152,6 +158,7 @@ struct Arguments {
         settings.usesGroups = usesGroups
         if hasEverything { settings.turnEverythingOn() }
         if hasArchive { settings.turnArchiveOn() }
+        if hasUpgrade { settings.turnUpgradeOn() }
         if seed == cutsMapOf { settings.defect = .mapIsCut }
         return settings
     }
@@ -160,7 +167,7 @@ struct Arguments {
     var isCountedUpon: Bool { (seeds ?? 0) >= 1_000 && faults == nil && haste == 1 && events >= 10_000 }
 
     /// Spread evenly, and the same for a seed wherever it is run.
-    func usesStore(_ seed: UInt64) -> Bool { hasConsumers || hasArchive || Int(seed &* 0x9E37_79B9_7F4A_7C15 >> 32) % 1_000 < storePermille }
+    func usesStore(_ seed: UInt64) -> Bool { hasConsumers || hasArchive || hasUpgrade || Int(seed &* 0x9E37_79B9_7F4A_7C15 >> 32) % 1_000 < storePermille }
 }
 
 /// A line on the standard output at once, so that it is there even if the process dies.

@@ -74,7 +74,7 @@ struct Jobs {
         if arguments.demandsAll || arguments.isCountedUpon {
             let missing = sum.counts.missing(withStores: arguments.demandsAll || sum.stores >= Self.storesCountedUpon, withConsumers: arguments.hasConsumers, withGroups: arguments.usesGroups,
                 withStewards: arguments.hasStewards, withEverything: arguments.hasEverything,
-                withArchives: arguments.hasArchive)
+                withArchives: arguments.hasArchive, withUpgrades: arguments.hasUpgrade)
             if !missing.isEmpty {
                 say("INCOMPLETE: in \(sum.seeds) seeds there was none of: \(missing.joined(separator: ", "))")
                 isWhole = false
