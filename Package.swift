@@ -101,7 +101,12 @@ let product: [Target] = [
     module("Sources/Tool/DemoData", uses: ["Core", "Resources"]),
 
     // HTTP: the gateway.
-    program("Sources/HTTP/kho-http", uses: ["HTTPGateway", "Configuration", "Core", arguments]),
+    program("Sources/HTTP/kho-http", uses: ["StewardPages", "HTTPGateway", "Configuration", "Core", arguments]),
+    module(
+        "Sources/HTTP/StewardPages",
+        uses: [
+            "HTTPGateway", "Reports", "Localization", "AdminWire", "KhoClient", "Wire", "Records", "Core", http1,
+        ], settings: unoptimized),
     module(
         "Sources/HTTP/HTTPGateway",
         uses: [

@@ -8,7 +8,7 @@ import Testing
     /// The other rules would pass on a manifest that was misread.
     @Test func everySourceBelongsToAModuleOfTheManifest() throws {
         let folders = package.modules.map { $0.path + "/" }
-        #expect(folders.count == 66)
+        #expect(folders.count == 67)
         let paths = try package.swiftFiles(below: "Sources").map(\.path)
         #expect(paths.filter { path in !folders.contains { path.hasPrefix($0) } } == [])
     }
@@ -51,7 +51,7 @@ import Testing
         "Resources": ["DemoData", "Localization"],
         "Yams": ["Console"],
         "ArgumentParser": ["kho", "khod", "kho-http"],
-        "NIOHTTP1": ["HTTPGateway", "Node"],
+        "NIOHTTP1": ["StewardPages", "HTTPGateway", "Node"],
         "CTLSServer": ["TLSServer"],
         "NIOCore": [
             "KhoClient", "QueryService", "TLSServer", "ServerSockets", "Peers", "Transport", "Node", "AdminService",

@@ -3,6 +3,7 @@ import Configuration
 import Core
 import Glibc
 import HTTPGateway
+import StewardPages
 
 /// Serves the repository over HTTP.
 struct KhoHTTP: ParsableCommand {
@@ -28,12 +29,16 @@ struct KhoHTTP: ParsableCommand {
 
     mutating func run() throws {
         let timeouts = patience.map { HTTPTimeouts(milliseconds: $0) } ?? HTTPTimeouts()
-        guard check else { throw ExitCode(WebProcess.run(configurationPath: config, timeouts: timeouts)) }
+        guard check else {
+            throw ExitCode(WebProcess.run(configurationPath: config, timeouts: timeouts, stewardPages: StewardSite.init))
+        }
         let configuration: WebConfiguration
         do throws(ConfigurationError) {
             configuration = try WebConfiguration.load(config)
             for warning in configuration.warnings { WebProcess.say("warning: \(warning)") }
-            do throws(StartError) { _ = try RunningService(configuration) } catch {
+            do throws(StartError) {
+                _ = try RunningService(configuration, timeouts: timeouts, stewardPages: StewardSite.init)
+            } catch {
                 throw ConfigurationError(file: config, line: 0, message: error.text)
             }
         } catch { throw ExitCode(WebProcess.refuse(error)) }

@@ -10,7 +10,8 @@ import Testing
         var templates: Set<String> = []
         for path in try Sources.paths() where path.hasPrefix("HTTP/") && path.hasSuffix(".swift") {
             let text: String = try Sources.text(path)
-            for call in text.components(separatedBy: text.contains(/(struct|extension) Words/) ? "say(" : "saying(") {
+            let hasWords: Bool = path.hasPrefix("HTTP/StewardPages/") || text.contains(/(struct|extension) Words/)
+            for call in text.components(separatedBy: hasWords ? "say(" : "saying(") {
                 guard let literal = call.prefixMatch(of: /\s*"+([^"]+)"/)?.1 else { continue }
                 let joined: Substring = literal.replacing(/\\?\n */, with: "")
                 templates.insert(String(joined.replacing(/\\\([\w.]+\)/, with: "%")))

@@ -47,7 +47,7 @@ package struct Problem: Error, Equatable, Sendable {
     }
 
     /// The problem with this `detail` in both languages. Its entry in `vi.po` has the context `web`.
-    func saying(_ detail: Message) -> Problem {
+    package func saying(_ detail: Message) -> Problem {
         var problem = self
         (problem.detail, problem.detailVietnamese) = (detail.description, detail.webText(in: .vietnamese))
         return problem

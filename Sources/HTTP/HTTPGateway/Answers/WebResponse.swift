@@ -50,7 +50,7 @@ package struct WebResponse: Sendable {
     }
 
     /// The answer with this id of the disclosure log in its head and its note; 0 changes nothing.
-    func disclosing(_ id: UInt64) -> WebResponse {
+    package func disclosing(_ id: UInt64) -> WebResponse {
         var response = self
         response.note.disclosure = id
         if let text = response.note.disclosureText { response.headers.add(name: "Kho-Disclosure", value: text) }

@@ -180,7 +180,7 @@ package struct OpenDataPages: Sendable {
 }
 
 extension [HTML] {
-    func joined(by separator: HTML) -> HTML {
+    package func joined(by separator: HTML) -> HTML {
         var out: HTML = ""
         for (position, piece) in enumerated() { out.text += (position == 0 ? "" : separator.text) + piece.text }
         return out

@@ -3,13 +3,13 @@ import Localization
 import Records
 
 /// The pages' own texts. Their Vietnamese is in `vi.po`, with the context `web`.
-struct Words: Sendable {
-    let language: Language
+package struct Words: Sendable {
+    package let language: Language
 
-    static func of(_ language: Language) -> Words { Words(language: language) }
+    package static func of(_ language: Language) -> Words { Words(language: language) }
 
-    func say(_ message: Message) -> String { message.webText(in: language) }
-    func number(_ number: UInt64) -> String { Readable.number(number, in: language) }
+    package func say(_ message: Message) -> String { message.webText(in: language) }
+    package func number(_ number: UInt64) -> String { Readable.number(number, in: language) }
 
     var skip: String { say("Skip to the main content") }
     var home: String { say("Home") }
@@ -59,7 +59,7 @@ struct Words: Sendable {
         return count == 1 ? say("\(total) dataset") : say("\(total) datasets")
     }
 
-    func name(of kind: ValueKind) -> String {
+    package func name(of kind: ValueKind) -> String {
         switch kind {
         case .bool: say("yes or no")
         case .int64: say("whole number")
@@ -72,7 +72,7 @@ struct Words: Sendable {
         }
     }
 
-    func name(of frequency: AboutDataset.Frequency) -> String {
+    package func name(of frequency: AboutDataset.Frequency) -> String {
         switch frequency {
         case .continuous: say("continuously")
         case .daily: say("daily")
@@ -88,7 +88,7 @@ struct Words: Sendable {
 }
 
 /// Values as people of a language write them.
-enum Readable {
+package enum Readable {
     /// The number with groups of three digits: 28.444 in Vietnamese, 28,444 in English.
     static func number(_ number: UInt64, in language: Language) -> String {
         grouped(String(number), by: language == .english ? "," : ".")
@@ -105,7 +105,7 @@ enum Readable {
     }
 
     /// The time in Vietnam (UTC+7), to the minute.
-    static func time(_ milliseconds: Int64, in language: Language) -> String {
+    package static func time(_ milliseconds: Int64, in language: Language) -> String {
         let local = milliseconds + LocalDay.zoneMilliseconds
         let day = local.flooredDivision(by: 86_400_000)
         let minutes = (local - day * 86_400_000) / 60_000
@@ -114,7 +114,7 @@ enum Readable {
     }
 
     /// The date: 31/12/2026 in Vietnamese, 2026-12-31 in English.
-    static func date(_ date: CalendarDate, in language: Language) -> String {
+    package static func date(_ date: CalendarDate, in language: Language) -> String {
         let text = date.text
         let parts = text.split(separator: "-")
         guard language == .vietnamese, parts.count == 3 else { return text }
@@ -122,7 +122,7 @@ enum Readable {
     }
 
     /// A value of a table.
-    static func value(_ value: Value?, in language: Language) -> String {
+    package static func value(_ value: Value?, in language: Language) -> String {
         switch value {
         case nil, .null?, .withheld?, .masked?: return ""
         case let .bool(value)?: return value ? Words.of(language).yes : Words.of(language).no

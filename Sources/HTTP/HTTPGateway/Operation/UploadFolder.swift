@@ -11,7 +11,8 @@ package struct UploadFolder {
 
     package init(_ configuration: WebConfiguration) {
         path = configuration.fileFolder ?? getenv("TMPDIR").map { String(cString: $0) } ?? "/var/tmp"
-        (policy, takesUploads) = (configuration.encryption, configuration.tokenHeader != nil)
+        policy = configuration.encryption
+        takesUploads = configuration.tokenHeader != nil && configuration.steward == nil
     }
 
     /// Directs the process's temporary files there. Call it before any other thread exists.

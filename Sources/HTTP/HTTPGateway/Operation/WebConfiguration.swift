@@ -27,6 +27,8 @@ package struct WebConfiguration: Equatable, Sendable {
     package var monitor: Endpoint
     /// The header field that brings tokens; nil: everybody is anonymous.
     package var tokenHeader: String?
+    /// Set if this instance serves the pages for stewards, and nothing else.
+    package var steward: StewardSettings?
     /// The size limit of an uploaded file, in bytes.
     package var fileBytes = Limits.webFileBytes
     /// Where uploads are stored temporarily; nil for `TMPDIR` or `/var/tmp`.
@@ -45,7 +47,7 @@ package struct WebConfiguration: Equatable, Sendable {
         "listen.clients", "listen.monitor", "tokens.header", "files.max_size", "site.name", "site.name_english",
         "site.description",
         "site.description_english",
-        "site.publisher", "log.requests", "files.folder", "storage.encryption",
+        "site.publisher", "log.requests", "files.folder", "storage.encryption", "tokens.path", "steward.sign_out",
     ]
 
     package init(_ file: TOMLFile) throws(ConfigurationError) {
@@ -69,7 +71,9 @@ package struct WebConfiguration: Equatable, Sendable {
                 "who takes tokens must know who brings them: set listen.clients to the authority of the bus, or listen on 127.0.0.1"
             )
         }
-        if file.tables.contains(where: { $0.name == "tokens" }), tokenHeader == nil {
+        steward = try StewardSettings(reader, url: url, listen: listen)
+        if steward != nil { (site.name, site.nameEnglish) = ("Chia sẻ dữ liệu", "Data sharing") }
+        if file.tables.contains(where: { $0.name == "tokens" }), tokenHeader == nil, steward == nil {
             throw ConfigurationError(
                 file: file.name, line: file.tables.first { $0.name == "tokens" }?.line ?? 0,
                 message: "tokens.header is missing: \"X-JWT-Assertion\" (WSO2) or \"Authorization\"")

@@ -15,7 +15,9 @@ package enum WebProcess {
     /// SIGHUP.
     ///
     /// Call it on the main thread before any other thread is there, since it takes the signals.
-    package static func run(configurationPath path: String, timeouts: HTTPTimeouts = HTTPTimeouts()) -> Int32 {
+    package static func run(
+        configurationPath path: String, timeouts: HTTPTimeouts, stewardPages: RunningService.StewardPages
+    ) -> Int32 {
         var signals = sigset_t()
         sigemptyset(&signals)
         for signal in [SIGTERM, SIGINT, SIGHUP, SIGUSR1] { sigaddset(&signals, signal) }
@@ -30,7 +32,9 @@ package enum WebProcess {
         for warning in configuration.warnings { say("warning: \(warning)") }
 
         let service: RunningService
-        do throws(StartError) { service = try RunningService(configuration, timeouts: timeouts) } catch {
+        do throws(StartError) {
+            service = try RunningService(configuration, timeouts: timeouts, stewardPages: stewardPages)
+        } catch {
             say("error KHO-8101: \(error.text)\n  try: kho-http --config \(path) --check")
             return 78
         }
@@ -117,6 +121,9 @@ package struct StartError: Error, Sendable {
 
 /// The ports of a process and what answers on them.
 package final class RunningService: Sendable {
+    /// Makes what answers in the place of the service if the configuration has `[steward]`.
+    package typealias StewardPages = (StewardSettings, WebConfiguration, WebService) -> any Responder
+
     private let client: KhoClient
     private let certificates: WebCertificates
     private let probe: ClusterProbe
@@ -127,7 +134,9 @@ package final class RunningService: Sendable {
     private let configuration: WebConfiguration
 
     /// Reads the certificates. Connects to nothing yet.
-    package init(_ configuration: WebConfiguration, timeouts: HTTPTimeouts = HTTPTimeouts()) throws(StartError) {
+    package init(
+        _ configuration: WebConfiguration, timeouts: HTTPTimeouts, stewardPages: StewardPages
+    ) throws(StartError) {
         self.configuration = configuration
         let tls = KhoTLS(
             certificate: configuration.tls.certificate, key: configuration.tls.key,
@@ -141,7 +150,7 @@ package final class RunningService: Sendable {
         let listen = try configuration.listenTLS.map(ListenTLS.init)
         certificates = WebCertificates(client: client, listen: listen) { WebProcess.say($0) }
         let callers = Callers(client: client, header: configuration.tokenHeader)
-        let isOpen = configuration.tokenHeader == nil
+        let isOpen = configuration.tokenHeader == nil && configuration.steward == nil
         probe = ClusterProbe(
             client: isOpen ? callers.anonymous.client : client,
             consistency: isOpen ? callers.anonymous.consistency : .linearizable, certificate: tls.certificate
@@ -149,7 +158,9 @@ package final class RunningService: Sendable {
         service = WebService(
             url: configuration.url, callers: callers, tokenHeader: configuration.tokenHeader, site: configuration.site,
             timeouts: timeouts, fileBytes: configuration.fileBytes, log: log, probe: probe)
-        port = HTTPPort(tls: listen?.context, timeouts: timeouts, responder: service)
+        var responder: any Responder = service
+        if let settings = configuration.steward { responder = stewardPages(settings, configuration, service) }
+        port = HTTPPort(tls: listen?.context, timeouts: timeouts, responder: responder)
         monitor = HTTPPort(
             tls: nil, timeouts: timeouts,
             responder: Monitor(probe: probe, metrics: service.metrics, certificates: certificates, log: log))

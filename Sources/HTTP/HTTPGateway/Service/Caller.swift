@@ -15,7 +15,7 @@ package final class Caller: Sendable {
     package let client: KhoClient
     /// The caller as `role/agency/system`, or `anonymous`.
     package let principal: String
-    let load: PrincipalLoad
+    package let load: PrincipalLoad
     /// The gate that the caller's counts and its scans with a condition or an order pass. Only the anonymous caller has
     /// one.
     let gate: QueryLimiter?
@@ -52,14 +52,14 @@ package final class Caller: Sendable {
     }
 
     /// The problem that this caller is told for a failed call.
-    func problem(_ error: KhoError, _ view: DatasetView? = nil) -> Problem {
+    package func problem(_ error: KhoError, _ view: DatasetView? = nil) -> Problem {
         if case let .node(error) = error, error.errorClass == .unauthenticated { over.store(true, ordering: .relaxed) }
         return Problem(error, fields: view?.description.schema.fields ?? [], hasToken: kind == .token)
     }
 
     /// The dataset as the caller sees it; from memory, if it is there. An unknown and a hidden dataset give the same
     /// error.
-    func view(_ code: String) async throws(Problem) -> DatasetView {
+    package func view(_ code: String) async throws(Problem) -> DatasetView {
         guard let view = views.withLock({ $0[code] }) else { return try await freshView(code) }
         // A pause begins and ends without a new policy index: an agreement's changes the fields, a dataset's the
         // statistics.
@@ -71,7 +71,7 @@ package final class Caller: Sendable {
     func knows(_ code: String) -> Bool { views.withLock { $0[code] != nil } }
 
     /// The dataset as the cluster has it now.
-    func freshView(_ code: String) async throws(Problem) -> DatasetView {
+    package func freshView(_ code: String) async throws(Problem) -> DatasetView {
         guard !code.isEmpty, code.utf8.count <= Limits.nameBytes, code.utf8.allSatisfy({ $0 < 0x80 }) else {
             throw .noDataset
         }

@@ -53,7 +53,12 @@ package final class Callers: Sendable {
     /// - Parameter lateSeconds: how long ago the token came. It is judged as of then.
     func caller(of request: WebRequest, lateSeconds: UInt64 = 0) async throws(Problem) -> Caller {
         guard let header else { return anonymous }
-        let token = try token(in: request.headers, header)
+        return try await caller(token: try token(in: request.headers, header), lateSeconds: lateSeconds)
+    }
+
+    /// The caller that a token names, wherever the request had it.
+    package func caller(token: String, lateSeconds: UInt64 = 0) async throws(Problem) -> Caller {
+        guard token.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else { throw .tokenRefused }
         let known = state.withLock { state -> Caller? in
             guard lateSeconds == 0, let caller = state.callers[token]?.caller, !caller.isOver else { return nil }
             state.uses += 1
@@ -73,7 +78,8 @@ package final class Callers: Sendable {
         return add(client, principal, keptFor: lateSeconds == 0 ? token : nil)
     }
 
-    private func token(in headers: HTTPHeaders, _ name: String) throws(Problem) -> String {
+    /// The token in the header field of this name.
+    package func token(in headers: HTTPHeaders, _ name: String) throws(Problem) -> String {
         var found: String?
         for (other, value) in headers where other.equalsIgnoringCase(name) {
             // A proxy in front of this program may have checked only one of them.
@@ -89,7 +95,6 @@ package final class Callers: Sendable {
             guard token.lowercasedHasPrefix("bearer ") else { throw .tokenMissing(name) }
             token = String(decoding: token.utf8.dropFirst(7).drop { $0 == UInt8(ascii: " ") }, as: UTF8.self)
         }
-        guard token.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else { throw .tokenRefused }
         return token
     }
 

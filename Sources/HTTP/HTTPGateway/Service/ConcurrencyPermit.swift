@@ -21,7 +21,7 @@ package final class PrincipalLoad: Sendable {
     }
 
     /// Counts a request until its permit is released. Throws if there are as many as may be.
-    func request() throws(Problem) -> ConcurrencyPermit {
+    package func request() throws(Problem) -> ConcurrencyPermit {
         guard requests.wrappingAdd(1, ordering: .relaxed).newValue <= requestsMax else {
             requests.wrappingSubtract(1, ordering: .relaxed)
             throw .tooMany("more than \(requestsMax) requests at a time")

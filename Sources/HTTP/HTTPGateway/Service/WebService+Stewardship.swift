@@ -77,7 +77,7 @@ extension WebService {
 
 extension Caller {
     /// Calls a method of stewardship.
-    func steward(_ method: StewardMethod, _ body: Document, endUser: String = "") async throws(Problem) -> Document {
+    package func steward(_ method: StewardMethod, _ body: Document, endUser: String = "") async throws(Problem) -> Document {
         do throws(KhoError) { return try await client.steward(method, body, endUser: endUser) } catch {
             throw problem(error).explained(error, of: method)
         }
@@ -87,7 +87,7 @@ extension Caller {
 extension Problem {
     /// The problem with the `detail` that a steward needs. These methods say in a refusal only what their caller may
     /// know.
-    func explained(_ error: KhoError, of method: StewardMethod) -> Problem {
+    package func explained(_ error: KhoError, of method: StewardMethod) -> Problem {
         let sentence: Message
         switch error {
         case .node(let refusal) where refusal.code == .denied: sentence = .relayed(method.denial)

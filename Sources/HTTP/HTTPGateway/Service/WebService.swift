@@ -10,7 +10,7 @@ package final class WebService: Responder {
     /// What links and errors begin with, without a slash at the end.
     let url: String
     let base: BasePath
-    let callers: Callers
+    package let callers: Callers
     let site: Site
     /// What everybody may see.
     let openData: OpenDataSource
@@ -78,7 +78,7 @@ package final class WebService: Responder {
 
     /// A node refuses a token and the gateway that presents it with the same error. A new token does not help with the
     /// second, so the cluster is asked which it is.
-    private func blamed(_ problem: Problem) async -> Problem {
+    package func blamed(_ problem: Problem) async -> Problem {
         guard problem.headers == Problem.tokenRefused.headers, await probe?.isRefused() == true else { return problem }
         var refused = Problem.serviceRefused
         refused.written = problem.written

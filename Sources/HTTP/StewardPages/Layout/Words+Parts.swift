@@ -1,0 +1,55 @@
+import HTTPGateway
+import Records
+import Reports
+
+/// The parts that several pages and forms show.
+extension Words {
+    func tag(sensitivity name: String) -> HTML {
+        let tone: String = ["personal": " warn", "sensitive": " bad"][name] ?? ""
+        return "<span class=\"tag\(tone)\">\(sensitivity(name))</span>"
+    }
+
+    func tag(_ agreement: Agreement) -> HTML {
+        let tone: String =
+            switch agreement.standing {
+            case .inForce, .notBegun: " good"
+            case .waiting, .paused, .suspended: " warn"
+            case .refused, .revoked: " bad"
+            case .withdrawn, .ended: ""
+            }
+        return "<span class=\"tag\(tone)\">\(standing(agreement).capitalisedFirst)</span>"
+    }
+
+    /// The key comes first, since whoever reads a record learns it.
+    func fieldTable(key: Field, _ fields: [Field]) -> HTML {
+        func row(_ field: Field, _ note: HTML) -> HTML {
+            """
+            <tr><th scope="row">\(isolated: field.title)\(note)</th> <td>\(tag(sensitivity: field.sensitivity))</td></tr>
+
+            """
+        }
+        let rows: [HTML] = [row(key, " <small>\(say("the key, always given"))</small>")] + fields.map { row($0, "") }
+        return """
+            <table class="field-list">
+            <thead><tr><th scope="col">\(say("Field"))</th> <th scope="col">\(say("Sensitivity"))</th></tr></thead>
+            <tbody>\(rows)</tbody></table>
+
+            """
+    }
+
+    /// The stamps with their reasons, the oldest first.
+    func history(_ agreement: Agreement) -> HTML {
+        let lines: [HTML] = agreement.stamps.map { "<p>\(isolated: stamp($0))</p>\(Markup.quotation($0.reason))\n" }
+        return "\(lines)"
+    }
+
+    /// A pause that is announced or in force; nothing for nil.
+    func notice(_ pause: Pause?) -> HTML {
+        guard let pause else { return "" }
+        return """
+            <div class="notice"><p><b>\(period(of: pause))</b></p>
+            <p>\(isolated: stamp(pause.announced))</p>\(Markup.quotation(pause.announced.reason))</div>
+
+            """
+    }
+}

@@ -1,0 +1,34 @@
+import Core
+import HTTPGateway
+import Wire
+
+/// The steward's own agency, as the method `agency` describes it.
+struct Agency: Sendable {
+    /// The first page of the answer.
+    let document: Document
+    /// Unlisted ones too.
+    let datasets: [Dataset]
+
+    /// Asks the node, which refuses anybody but an active steward.
+    init(of caller: Caller) async throws(Problem) {
+        let pages: [Document] = try await caller.pages(of: .agency)
+        document = pages[0]
+        datasets = pages.flatMap { $0.list("datasets") }.map(Dataset.init)
+    }
+
+    var code: String { document.text("code") }
+    var name: String { document.filled("name") ?? code }
+    /// The name that the token has; empty without one.
+    var person: String { document.text("endUser") }
+    /// The log's time, in milliseconds since 1970.
+    var time: Int64 { document["time"]?.int ?? 0 }
+    /// A gateway through which the token could read and write records.
+    var otherGateway: String? { document.filled("otherGateway") }
+    /// The active consumers, each with `code` and `name`.
+    var systems: [Document] { document.list("systems") }
+
+    /// The name of any agency; its code if it is gone.
+    func name(ofAgency code: String) -> String {
+        document.list("agencies").first { $0.text("code") == code }?.filled("name") ?? code
+    }
+}

@@ -1,0 +1,105 @@
+import HTTPGateway
+import Reports
+
+/// `/agreements/CODE`: the terms, the stamps, and what the steward can do next.
+struct AgreementPage {
+    let visit: Visit
+    let agreement: Agreement
+
+    private var words: Words { visit.words }
+    private var isOwner: Bool { agreement.owner == visit.agency.code }
+
+    /// What other people have written comes after the facts.
+    var response: WebResponse {
+        let isRequest: Bool = [.waiting, .refused, .withdrawn].contains(agreement.standing)
+        let kind: String = isRequest ? words.say("Request") : words.say("Agreement")
+        let pauses: [HTML] = agreement.isOver ? [] : [agreement.pause, agreement.datasetPause].map(words.notice)
+        let history: HTML =
+            agreement.stamps.isEmpty ? "" : "<h2>\(words.say("History"))</h2>\n\(words.history(agreement))"
+        return visit.page(
+            "\(kind) \(agreement.code): \(words.standing(agreement))", trail: [words.crumb(.agreements)],
+            """
+            <p class="kind">\(kind)</p>
+            <h1>\(isolated: agreement.datasetName)</h1>
+            <p>\(words.tag(agreement)) \(outlook)</p>
+            \(pauses)\(facts)<h2>\(words.say("Fields"))</h2>
+            \(fields)<h2>\(words.say("Purpose"))</h2>
+            \(Markup.quotation(agreement.purpose))
+            \(history)\(Markup.verbs(words.say("What you can do"), (isOwner ? ownersVerbs : []) + consumersVerbs))
+            """)
+    }
+
+    private var outlook: String {
+        switch agreement.standing {
+        case .waiting where isOwner: words.say("Nothing is given until you approve.")
+        case .waiting: words.say("The request was sent. The answer will be shown here and under To do.")
+        case .inForce where !isOwner: words.say("The data can now be read through the data exchange bus (LGSP).")
+        case .suspended where agreement.suspended?.isBySteward != true: words.say("Only the data centre can resume it.")
+        default: ""
+        }
+    }
+
+    private var facts: HTML {
+        let records: String =
+            agreement.hasCondition ? words.say("Only those that meet a condition") : words.say("All records")
+        return Markup.facts([
+            (words.say("Provided by"), agreement.ownerName),
+            (words.say("Provided to"), words.consumer(agreement)),
+            (words.say("Actions"), words.actions(agreement.actions).capitalisedFirst),
+            (words.say("Records"), records),
+            (words.say("Condition"), agreement.condition),
+            (words.say("First day"), agreement.from.map(words.start)),
+            (words.say("Last day"), agreement.until.map(words.end) ?? words.say("No last day")),
+            (words.say("Daily limit"), agreement.recordsADay.map { words.number(UInt64(clamping: $0)) }),
+            (words.say("Letter"), agreement.reference),
+            (words.say("Code"), agreement.code),
+        ])
+    }
+
+    private var fields: HTML {
+        if agreement.describesFields { return words.fieldTable(key: agreement.key, agreement.fields) }
+        let names: [String] = agreement.document.list("fields").compactMap(\.string)
+        return "<p>\(([words.say("the key, always given")] + names).joined(separator: "; ").capitalisedFirst)</p>\n"
+    }
+
+    private func verb(_ verb: String, _ label: String, style: String = "secondary", _ effect: String) -> HTML {
+        Markup.verb(label, link: visit.link("\(agreement.path)/\(verb)"), style: style, effect)
+    }
+
+    private var consumersVerbs: [HTML] {
+        guard agreement.consumerAgency == visit.agency.code, agreement.standing == .waiting else { return [] }
+        return [verb("withdraw", words.say("Withdraw"), words.say("Take the request back. You can then send another."))]
+    }
+
+    private var ownersVerbs: [HTML] {
+        let revoke: HTML = verb(
+            "revoke", words.say("Revoke"), style: "secondary danger",
+            words.say("End it for good. They would have to ask again."))
+        switch agreement.standing {
+        case .waiting:
+            return [
+                verb(
+                    "approve", words.say("Approve"), style: "primary",
+                    words.say("Give all of it or a part. You choose fields and records, and check the result first.")),
+                verb("refuse", words.say("Refuse"), words.say("Give nothing, and tell them why.")),
+            ]
+        case .inForce, .notBegun, .paused:
+            return [
+                verb("approve", words.say("Narrow"), words.say("Give fewer fields or records, or for a shorter time.")),
+                verb(
+                    "pause", agreement.pause == nil ? words.say("Pause") : words.say("Change or end the pause"),
+                    words.say("Stop it for days that you announce, such as for maintenance. It resumes by itself.")),
+                verb(
+                    "suspend", words.say("Suspend"),
+                    words.say("Stop it at once, such as after misuse. It stays stopped until you resume it.")),
+                revoke,
+            ]
+        case .suspended where agreement.suspended?.isBySteward == true:
+            return [
+                verb("resume", words.say("Resume"), words.say("Put it in force again, on the same terms.")), revoke,
+            ]
+        case .suspended: return [revoke]
+        case .refused, .withdrawn, .revoked, .ended: return []
+        }
+    }
+}

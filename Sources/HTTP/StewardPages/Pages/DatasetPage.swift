@@ -1,0 +1,74 @@
+import HTTPGateway
+import Records
+import Reports
+
+/// `/catalogue/D` and `/datasets/D`: a dataset, its fields, and the agency's agreements about it.
+struct DatasetPage {
+    let visit: Visit
+
+    private var words: Words { visit.words }
+
+    func listed(_ code: String) async throws(Problem) -> WebResponse {
+        let dataset: Dataset = try await visit.listed(code)
+        guard dataset.owner != visit.agency.code else { return visit.redirect("/datasets/\(dataset.code)") }
+        let link: String = visit.link("/catalogue/\(dataset.code)/propose")
+        let ask: HTML =
+            "<p class=\"buttons\"><a class=\"button\" href=\"\(link)\">\(words.say("Ask for this data"))</a></p>\n"
+        return try await page(dataset, in: .catalogue, "\(Markup.facts(facts(dataset)))\(ask)")
+    }
+
+    func own(_ code: String) async throws(Problem) -> WebResponse {
+        let dataset: Dataset = try visit.own(code)
+        let never: String = words.say("Not yet")
+        let upkeep: [(term: String, value: String?)] = [
+            (
+                words.say("Listed in the catalogue"),
+                (dataset.isListed ? words.say("yes") : words.say("no")).capitalisedFirst
+            ),
+            (words.say("Description reviewed"), dataset.reviewed.map(words.stamp) ?? never),
+            (words.say("Records confirmed"), dataset.confirmed.map(words.stamp) ?? never),
+        ]
+        let link: String = visit.link("/datasets/\(dataset.code)")
+        let verbs: [HTML] = [
+            Markup.verb(
+                words.say("Review"), link: link + "/review",
+                words.say("Put on record that this page describes the dataset correctly.")),
+            Markup.verb(
+                words.say("Confirm"), link: link + "/confirm",
+                words.say("Put on record that the records are up to date, although none has changed.")),
+            Markup.verb(
+                dataset.pause == nil ? words.say("Pause") : words.say("Change or end the pause"), link: link + "/pause",
+                words.say("Close it to everybody else for days that you announce. It opens again by itself.")),
+        ]
+        return try await page(
+            dataset, in: .datasets, "\(words.notice(dataset.pause))\(Markup.facts(facts(dataset) + upkeep))",
+            verbs: verbs)
+    }
+
+    private func facts(_ dataset: Dataset) -> [(term: String, value: String?)] {
+        let frequency: AboutDataset.Frequency? = .init(rawValue: dataset.about.text("frequency"))
+        return [
+            (words.say("Provided by"), dataset.ownerName),
+            (words.say("Class of sharing"), words.sharing(dataset)),
+            (words.say("Updated"), frequency.map { words.name(of: $0).capitalisedFirst }),
+            (words.say("Contact"), dataset.about.filled("contact")),
+            (words.say("Code"), dataset.code),
+        ]
+    }
+
+    private func page(
+        _ dataset: Dataset, in section: Section, _ summary: HTML, verbs: [HTML] = []
+    ) async throws(Problem) -> WebResponse {
+        let agreements: [HTML] = AgreementList(visit: visit).cards(try await visit.agreements(about: dataset.code))
+        return visit.page(
+            dataset.name, trail: [words.crumb(section)],
+            """
+            <p class="kind">\(words.say("Dataset"))</p>
+            <h1>\(isolated: dataset.name)</h1>
+            <p>\(isolated: dataset.description(in: visit.language) ?? "")</p>
+            \(summary)<h2>\(words.say("Fields"))</h2>
+            \(words.fieldTable(key: dataset.key, dataset.fields))\
+            \(Markup.verbs(words.say("What you can do"), verbs))\(Markup.cards(words.say("Agreements"), agreements))
+            """)
+    }
+}

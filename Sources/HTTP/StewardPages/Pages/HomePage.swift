@@ -1,0 +1,124 @@
+import AdminWire
+import Core
+import HTTPGateway
+import Records
+import Reports
+import Wire
+
+/// `/`: what waits for the steward, what was answered, and what is coming.
+struct HomePage {
+    private let visit: Visit
+    /// Proposals come from here, since there are no duties without rules.
+    private let agreements: [Agreement]
+    private let duties: [Duty]
+
+    /// How far the page looks back for answers, and ahead for duties and ends of terms: 30 days.
+    private static let horizonMilliseconds: Int64 = 30 * 86_400_000
+
+    init(_ visit: Visit) async throws(Problem) {
+        let due: DueList = try await visit.read(.due)
+        self.visit = visit
+        duties = due.duties
+        agreements = try await visit.agreements()
+    }
+
+    private var words: Words { visit.words }
+    private var list: AgreementList { AgreementList(visit: visit) }
+    private var received: [Agreement] { agreements.filter { $0.owner != visit.agency.code } }
+
+    /// The title counts what waits, so that a browser's tab shows it.
+    var response: WebResponse {
+        let (requests, upkeep): ([HTML], [HTML]) = (self.requests, duties.compactMap(card))
+        let (title, count): (String, Int) = (words.crumb(.home).title, requests.count + upkeep.count)
+        let sections: [HTML] = [
+            Markup.cards(words.say("Requests to answer"), requests, empty: words.say("No request waits for you.")),
+            Markup.cards(words.say("Other duties"), upkeep),
+            Markup.cards(words.say("Our open requests"), list.cards(received.filter { $0.standing == .waiting })),
+            Markup.cards(words.say("Recent answers"), answers),
+            Markup.cards(words.say("Pauses and last days"), coming),
+        ]
+        return visit.page(
+            count == 0 ? title : "(\(count)) \(title)",
+            """
+            <h1>\(title)</h1>
+            \(sections)<h2>\(words.say("Do you need data of another agency?"))</h2>
+            <p><a class="button secondary" href="\(visit.link("/catalogue"))">\(words.say("Find data"))</a></p>
+            """)
+    }
+
+    /// The oldest first.
+    private var requests: [HTML] {
+        let waiting: [Agreement] = agreements.filter { $0.owner == visit.agency.code && $0.standing == .waiting }
+        return waiting.sorted { ($0.proposed?.time ?? 0) < ($1.proposed?.time ?? 0) }.map { agreement -> HTML in
+            let duty: Duty? = duties.first { $0.kind == .answer && $0.agreement == agreement.code }
+            let tag: HTML = duty.map(deadline) ?? words.tag(agreement)
+            guard let proposed = agreement.proposed else { return list.card(agreement, facts: tag) }
+            let day: String = words.day(LocalDay(at: proposed.time))
+            return list.card(agreement, facts: "\(tag) \(words.say("Received on \(day)"))")
+        }
+    }
+
+    /// Nil for a duty that is far off, or that another section shows.
+    private func card(_ duty: Duty) -> HTML? {
+        if let day = duty.lastDay, day.start > visit.now + Self.horizonMilliseconds { return nil }
+        var path: String = "/datasets/\(duty.dataset)"
+        let task: String
+        switch duty.kind {
+        case .answer, .end: return nil
+        case .review: task = words.say("Review its description.")
+        case .renewal: task = words.say("Update its records, or confirm that they are up to date.")
+        case .decision:
+            let code: String = duty.agreement ?? ""
+            task = words.say("The data centre has put \(code) in force. Put your own decision on record.")
+            path = "/agreements/\(code)/approve"
+        }
+        let name: String = duty.datasetName.isEmpty ? duty.dataset : duty.datasetName
+        return Markup.card(name, link: visit.link(path), task, facts: deadline(duty))
+    }
+
+    /// A duty without a day has missed no deadline.
+    private func deadline(_ duty: Duty) -> HTML {
+        guard let day = duty.lastDay.map(words.day) else {
+            return "<span class=\"tag\">\(words.say("Not yet done"))</span>"
+        }
+        return duty.isOverdue
+            ? "<span class=\"tag bad\">\(words.say("Overdue: was due on \(day)"))</span>"
+            : "<span class=\"tag warn\">\(words.say("Due on \(day)"))</span>"
+    }
+
+    /// What owners have decided about the agency's requests, the newest first.
+    private var answers: [HTML] {
+        var found: [(time: Int64, card: HTML)] = []
+        for agreement in received where ![.waiting, .withdrawn].contains(agreement.standing) {
+            guard let time = agreement.stamps.last?.time, time > visit.now - Self.horizonMilliseconds else { continue }
+            found.append((time, list.card(agreement, facts: "\(words.tag(agreement)) \(words.time(time))")))
+        }
+        return found.sorted { $0.time > $1.time }.map(\.card)
+    }
+
+    /// The nearest first.
+    private var coming: [HTML] {
+        var found: [(time: Int64, card: HTML)] = []
+        for dataset in visit.agency.datasets {
+            guard let pause = dataset.pause else { continue }
+            let (link, whom): (String, String) = (
+                visit.link("/datasets/\(dataset.code)"), words.say("For everybody else")
+            )
+            found.append((pause.from, Markup.card(dataset.name, link: link, whom, facts: "\(words.period(of: pause))")))
+        }
+        for agreement in agreements where !agreement.isOver && agreement.standing != .waiting {
+            let isOwn: Bool = agreement.owner == visit.agency.code
+            for case let pause? in [agreement.pause, isOwn ? nil : agreement.datasetPause] {
+                found.append((pause.from, list.card(agreement, facts: "\(words.period(of: pause))")))
+            }
+            if let until = agreement.until, until <= visit.now + Self.horizonMilliseconds {
+                found.append((until, list.card(agreement, facts: "\(words.say("Last day")): \(words.end(until))")))
+            }
+        }
+        return found.sorted { $0.time < $1.time }.map(\.card)
+    }
+}
+
+extension Duty {
+    fileprivate var lastDay: LocalDay? { day.flatMap { CalendarDate(text: $0) }.map { LocalDay(rawValue: $0.day) } }
+}

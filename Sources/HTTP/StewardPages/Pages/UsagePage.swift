@@ -1,0 +1,84 @@
+import AdminWire
+import Core
+import HTTPGateway
+import Localization
+import Records
+import Reports
+import Wire
+
+/// `/usage`: who has read the agency's datasets in a month or a year.
+struct UsagePage {
+    let visit: Visit
+
+    private var words: Words { visit.words }
+
+    /// - Parameter period: `2026-11` or `2026`; nil for the current month.
+    func page(_ period: String?) async throws(Problem) -> WebResponse {
+        let offered: [String] = periods
+        let period: String = period ?? offered[0]
+        let list: UsageList = try await visit.read(.usage, MonthRequest(month: period).document)
+        let options: [HTML] = (offered.contains(period) ? offered : offered + [period]).map { value -> HTML in
+            let name: String = ReportDocument.month(value, in: .vietnamese)
+            return "<option value=\"\(value)\"\(value == period ? " selected" : "")>\(name)</option>"
+        }
+        let gaps: [HTML] = (list.gaps ?? []).map { gap -> HTML in
+            let text: String = Localization(visit.language).text("Reads may be missing: \(Message.relayed(gap)).")
+            return "<p class=\"notice\">\(text)</p>\n"
+        }
+        let tables: [HTML] = Dictionary(grouping: list.usage, by: \.dataset).sorted { $0.key < $1.key }.map {
+            table(of: $0.key, $0.value)
+        }
+        let none: HTML = "<p>\(words.say("No read was counted in this period."))</p>"
+        let title: String = words.crumb(.usage).title
+        return visit.page(
+            title,
+            """
+            <h1>\(title)</h1>
+            <p>\(words.say("Who has read our datasets. The latest reads may not be counted yet."))</p>
+            <form class="fields" action="\(visit.link("/usage"))" method="get">
+            <p><label for="month">\(words.say("Month or year"))</label>
+            <select id="month" name="month">\(options)</select></p>
+            <button>\(words.say("Show"))</button>
+            </form>
+            \(gaps)\(tables.isEmpty ? [none] : tables)
+            """)
+    }
+
+    /// The last twelve months, the newest first, and the last two years.
+    private var periods: [String] {
+        let date: [Int] = CalendarDate(day: visit.today.rawValue).text.split(separator: "-").compactMap { Int($0) }
+        let current: Int = date[0] * 12 + date[1] - 1
+        let months: [String] = (current - 11...current).reversed().map { index -> String in
+            let month: Int = index % 12 + 1
+            return "\(index / 12)-\(month < 10 ? "0" : "")\(month)"
+        }
+        return months + [String(date[0]), String(date[0] - 1)]
+    }
+
+    private func table(of code: String, _ sums: [UsageSum]) -> HTML {
+        let name: String = (try? visit.own(code))?.name ?? code
+        let heads: [HTML] = [words.say("Reads"), words.say("Records"), words.say("Downloads")].map {
+            "<th scope=\"col\" class=\"number\">\($0)</th>"
+        }
+        let rows: [HTML] = sums.map { sum -> HTML in
+            let cells: [HTML] = [sum.requests, sum.records, sum.downloads].map {
+                " <td class=\"number\">\(words.number(UInt64(clamping: $0)))</td>"
+            }
+            return "<tr><th scope=\"row\">\(reader(sum.principal))</th>\(cells)</tr>\n"
+        }
+        return """
+            <h2>\(isolated: name)</h2>
+            <div class="wide" tabindex="0" role="group" aria-label="\(name)"><table>
+            <thead><tr><th scope="col">\(words.say("Read by"))</th>\(heads)</tr></thead>
+            <tbody>\(rows)</tbody></table></div>
+
+            """
+    }
+
+    /// - Parameter principal: `role/agency/system`, or `anonymous`.
+    private func reader(_ principal: String) -> HTML {
+        let parts: [String] = principal.split(separator: "/").map { String($0) }
+        guard parts.count == 3 else { return "\(principal == "anonymous" ? words.say("The public") : principal)" }
+        return "\(isolated: visit.agency.name(ofAgency: parts[1])) <small>\(parts[2])</small>"
+    }
+}

@@ -1,0 +1,84 @@
+import HTTPGateway
+import NIOHTTP1
+import Reports
+import Wire
+
+/// The pages that say why there is no other, and what to do.
+struct ErrorPages {
+    let frame: Frame
+
+    private var words: Words { frame.words }
+
+    var otherSite: WebResponse {
+        page(
+            .forbidden, words.say("This form came from another site"),
+            words.say("Nothing was changed. To make a change, begin at the home page."))
+    }
+
+    var noSteward: WebResponse {
+        page(
+            .forbidden, words.say("These pages are for stewards"),
+            words.say("Ask the data centre to register your account as a steward of your agency."))
+    }
+
+    var noName: WebResponse {
+        page(
+            .forbidden, words.say("The sign-in does not say who you are"),
+            words.say("Every decision is recorded with a name. Ask the data centre to check endUser of the issuer."))
+    }
+
+    /// The page for a token that is also good where records are read and written.
+    func sharedIssuer(with gateway: String) -> WebResponse {
+        let text: String = words.say(
+            """
+            Your sign-in could also change records, through the gateway \(gateway). Ask the data centre to give \
+            these pages an issuer and a gateway of their own.
+            """)
+        return page(.forbidden, words.say("These pages are not set up safely"), text)
+    }
+
+    func page(_ problem: Problem) -> WebResponse {
+        var response: WebResponse = explain(problem)
+        for header in problem.headers { response.headers.add(name: header.name, value: header.value) }
+        if let seconds = problem.retryAfter { response.headers.add(name: "Retry-After", value: "\(seconds)") }
+        response.closes = problem.closes
+        return response
+    }
+
+    private func explain(_ problem: Problem) -> WebResponse {
+        let status: HTTPResponseStatus = problem.status
+        switch status {
+        case _ where problem.number == ErrorCode.unsupported.rawValue:
+            return page(
+                status, words.say("The repository needs an upgrade"),
+                words.say("These pages need a newer version of Kho. Ask the data centre to upgrade the query nodes."))
+        case .unauthorized where frame.settings.hasTokenInPath:
+            return page(
+                status, words.say("You are not signed in"),
+                words.say("The link is incomplete or has expired. kho start --stewards prints a new one."))
+        case .unauthorized:
+            return page(
+                status, words.say("You are not signed in"),
+                words.say("Sign out and sign in again. If that fails, ask the data centre to register your account."))
+        case .notFound, .forbidden:
+            return page(
+                .notFound, words.say("Page not found"),
+                words.say("The address is wrong, or the page is not for your agency."))
+        default:
+            let isEnglish: Bool = words.language == .english
+            let cause: String =
+                isEnglish ? problem.detail ?? problem.title : problem.detailVietnamese ?? problem.titleVietnamese
+            let advice: String =
+                problem.retryAfter != nil
+                ? words.say("Please try again in some minutes.")
+                : words.say("Go back and try again. If that fails, give the data centre this message.")
+            return page(
+                status, words.say("This did not work"), "\(cause.capitalisedFirst) (KHO-\(problem.number)). \(advice)")
+        }
+    }
+
+    private func page(_ status: HTTPResponseStatus, _ title: String, _ text: String) -> WebResponse {
+        let home: HTML = "<p><a href=\"\(frame.address.link("/"))\">\(words.say("Home"))</a></p>"
+        return frame.page(title, status: status, "<h1>\(title)</h1>\n<p>\(text)</p>\n\(home)")
+    }
+}

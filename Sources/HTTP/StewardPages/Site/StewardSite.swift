@@ -1,0 +1,117 @@
+import Core
+import HTTPGateway
+import Localization
+import NIOHTTP1
+
+/// Answers every request of an instance with `[steward]`: who asks, which page, and the header fields of all answers.
+package struct StewardSite: Responder {
+    private let settings: StewardSettings
+    private let site: Site
+    private let base: BasePath
+    private let tokenHeader: String?
+    /// Lends its callers, log and metrics. It is never asked for an answer, so this instance has no `/v1`.
+    private let service: WebService
+
+    /// Unlike the open data pages, these have no `form-action`, with which Chromium would block the redirect of an
+    /// expired session to the sign-in, and not `no-referrer`, which would make a form's `Origin` null.
+    private static let headers: [(name: String, value: String)] = [
+        ("Cache-Control", "no-store"),
+        ("Content-Security-Policy", "default-src 'none'; style-src 'self'; base-uri 'none'; frame-ancestors 'none'"),
+        ("Cross-Origin-Opener-Policy", "same-origin"),
+        ("Cross-Origin-Resource-Policy", "same-origin"),
+        ("Referrer-Policy", "same-origin"),
+        ("X-Content-Type-Options", "nosniff"),
+    ]
+
+    package init(_ settings: StewardSettings, _ configuration: WebConfiguration, _ service: WebService) {
+        self.settings = settings
+        self.service = service
+        site = configuration.site
+        tokenHeader = configuration.tokenHeader
+        base = BasePath(of: configuration.url, own: ["en"] + Section.allCases.map(\.rawValue))
+    }
+
+    package func respond(to request: WebRequest) async -> WebResponse {
+        let target: RequestTarget = base.local(request.target)
+        if target.path == ["style.css"] {
+            return Self.protected(WebResponse(type: "text/css; charset=utf-8", bytes: Array(StewardStyle.css.utf8)))
+        }
+        let address = Address(target, below: base.text, hasToken: settings.hasTokenInPath)
+        return Self.protected(await answer(request, Frame(site: site, settings: settings, address: address)))
+    }
+
+    package func refuse(_ problem: Problem) -> WebResponse {
+        let frame = Frame(site: site, settings: settings, address: Address(below: base.text))
+        return Self.protected(ErrorPages(frame: frame).page(problem))
+    }
+
+    package func ended(_ answer: EndedAnswer) { service.ended(answer) }
+
+    private static func protected(_ response: WebResponse) -> WebResponse {
+        var response: WebResponse = response
+        for header in headers { response.headers.replaceOrAdd(name: header.name, value: header.value) }
+        return response
+    }
+
+    /// Refuses forms of other sites, and signs the caller in.
+    private func answer(_ request: WebRequest, _ frame: Frame) async -> WebResponse {
+        let errors = ErrorPages(frame: frame)
+        let methods: [HTTPMethod] = frame.address.isForm ? [.GET, .HEAD, .POST] : [.GET, .HEAD]
+        guard methods.contains(request.method) else { return errors.page(.method(allowed: methods)) }
+        guard request.method != .POST || isSameOrigin(request.headers) else { return errors.otherSite }
+        guard request.body.readableBytes <= Limits.stewardFormBytes else { return errors.page(Problem(.tooLarge)) }
+        do throws(Problem) {
+            var token: String? = frame.address.token
+            if let tokenHeader { token = try service.callers.token(in: request.headers, tokenHeader) }
+            guard let token else { throw .tokenRefused }
+            let caller: Caller = try await service.callers.caller(token: token)
+            let permit: ConcurrencyPermit = try caller.load.request()
+            var response: WebResponse = try await answer(request, frame, caller)
+            (response.note.principal, response.permit) = (caller.principal, permit)
+            return response
+        } catch {
+            return error.status == .forbidden ? errors.noSteward : errors.page(await service.blamed(error))
+        }
+    }
+
+    /// Whether a browser says that the form is one of these pages. A request that says nothing is refused too.
+    private func isSameOrigin(_ headers: HTTPHeaders) -> Bool {
+        let site: [String] = headers["Sec-Fetch-Site"]
+        return site.isEmpty ? headers["Origin"] == [settings.origin] : site == ["same-origin"]
+    }
+
+    /// Throws only if the node does not tell the caller about its agency.
+    private func answer(_ request: WebRequest, _ frame: Frame, _ caller: Caller) async throws(Problem) -> WebResponse {
+        let agency: Agency = try await Agency(of: caller)
+        guard !agency.person.isEmpty else { return ErrorPages(frame: frame).noName }
+        if let gateway = agency.otherGateway { return ErrorPages(frame: frame).sharedIssuer(with: gateway) }
+        let visit = Visit(caller: caller, agency: agency, frame: frame)
+        do throws(Problem) {
+            return try await page(visit, body: request.method == .POST ? Array(request.body.readableBytesView) : nil)
+        } catch { return ErrorPages(frame: visit.frame).page(await service.blamed(error)) }
+    }
+
+    private func page(_ visit: Visit, body: [UInt8]?) async throws(Problem) -> WebResponse {
+        let address: Address = visit.frame.address
+        let path: [String] = address.path
+        switch (address.section, path.count) {
+        case (.home?, 0): return try await HomePage(visit).response
+        case (.catalogue?, 1): return try await DatasetLists(visit: visit).catalogue(address.parameter("q") ?? "")
+        case (.catalogue?, 2): return try await DatasetPage(visit: visit).listed(path[1])
+        case (.agreements?, 1): return try await AgreementList(visit: visit).page()
+        case (.agreements?, 2):
+            return AgreementPage(visit: visit, agreement: try await visit.agreement(path[1])).response
+        case (.datasets?, 1): return DatasetLists(visit: visit).own
+        case (.datasets?, 2): return try await DatasetPage(visit: visit).own(path[1])
+        case (.usage?, 1): return try await UsagePage(visit: visit).page(address.parameter("month"))
+        case _ where address.isForm:
+            return try await Forms.answer(verb: path[2], section: path[0], code: path[1], body: body, visit: visit)
+        default: throw .nothingHere
+        }
+    }
+}
+
+extension Limits {
+    /// Bytes of a posted form: the longest request to a node, with every byte escaped, and the names of its fields.
+    static let stewardFormBytes: Int = 256 << 10
+}
