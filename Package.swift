@@ -360,6 +360,12 @@ let testTargets: [Target] = [
 
     // HTTP.
     tests(
+        "Tests/HTTP/StewardPagesTests",
+        uses: [
+            "kho", "kho-http", "StewardPages", "HTTPGateway", "khod", "KhoClient", "Wire", "Configuration", "Core",
+            "Harness", "TestSupport", nio,
+        ]),
+    tests(
         "Tests/HTTP/HTTPGatewayTests",
         uses: [
             "kho", "kho-http", "HTTPGateway", "OpenAPI", "Imports", "Inference", "Reports", "Localization", "khod",

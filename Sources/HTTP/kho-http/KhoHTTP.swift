@@ -30,7 +30,8 @@ struct KhoHTTP: ParsableCommand {
     mutating func run() throws {
         let timeouts = patience.map { HTTPTimeouts(milliseconds: $0) } ?? HTTPTimeouts()
         guard check else {
-            throw ExitCode(WebProcess.run(configurationPath: config, timeouts: timeouts, stewardPages: StewardSite.init))
+            throw ExitCode(
+                WebProcess.run(configurationPath: config, timeouts: timeouts, stewardPages: StewardSite.init))
         }
         let configuration: WebConfiguration
         do throws(ConfigurationError) {

@@ -187,6 +187,18 @@ struct ConfigurationKey {
             `[tokens]` every caller is anonymous.
             """),
         Self(
+            "tokens.path", .value("false"),
+            """
+            Whether the token is the first part of the path, as with `kho start --stewards`. It needs `[steward]`, \
+            and loopback addresses in `url` and `listen.address`.
+            """),
+        Self(
+            "steward.sign_out", .described("none"),
+            """
+            The address that ends the proxy's session. With the table `[steward]`, even an empty one, the instance \
+            serves only the [pages for stewards](../sharing/steward-pages.md).
+            """),
+        Self(
             "files.max_size", .value(#""256 MiB""#), "The largest upload."),
         Self(
             "files.folder", .described("`TMPDIR` or `/var/tmp`"),

@@ -2,7 +2,8 @@ import Reports
 
 /// The one stylesheet. Text has a contrast of 4.5 : 1 at the least, light and dark (WCAG 2.2, 1.4.3).
 package enum Stylesheet {
-    package static let text = [frame, controls, lists, tables, filters, paper, PaperStyle.tables].joined(separator: "\n")
+    package static let text = [frame, controls, lists, tables, filters, paper, PaperStyle.tables]
+        .joined(separator: "\n")
 
     private static let frame = """
         :root { color-scheme: light dark; --text: #1b1b1b; --soft: #565656; --back: #fff; --line: #c9c9c9;

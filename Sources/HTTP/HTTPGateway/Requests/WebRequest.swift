@@ -20,7 +20,7 @@ package struct WebRequest: Sendable {
     static let bodySecondsMax: UInt64 = 960
 
     /// How long ago the token must have been valid. A body that the method does not use gains no time.
-    package var tokenAgeSeconds: UInt64 { [.POST, .PUT, .PATCH].contains(method) ? min(bodySeconds, Self.bodySecondsMax) : 0 }
+    var tokenAgeSeconds: UInt64 { [.POST, .PUT, .PATCH].contains(method) ? min(bodySeconds, Self.bodySecondsMax) : 0 }
 
     package init(
         method: HTTPMethod, target: RequestTarget, headers: HTTPHeaders, body: ByteBuffer = ByteBuffer(),

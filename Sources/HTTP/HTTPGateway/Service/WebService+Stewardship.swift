@@ -77,7 +77,9 @@ extension WebService {
 
 extension Caller {
     /// Calls a method of stewardship.
-    package func steward(_ method: StewardMethod, _ body: Document, endUser: String = "") async throws(Problem) -> Document {
+    package func steward(
+        _ method: StewardMethod, _ body: Document, endUser: String = ""
+    ) async throws(Problem) -> Document {
         do throws(KhoError) { return try await client.steward(method, body, endUser: endUser) } catch {
             throw problem(error).explained(error, of: method)
         }

@@ -24,7 +24,8 @@ extension Words {
     func fieldTable(key: Field, _ fields: [Field]) -> HTML {
         func row(_ field: Field, _ note: HTML) -> HTML {
             """
-            <tr><th scope="row">\(isolated: field.title)\(note)</th> <td>\(tag(sensitivity: field.sensitivity))</td></tr>
+            <tr><th scope="row">\(isolated: field.title)\(note)</th>
+            <td>\(tag(sensitivity: field.sensitivity))</td></tr>
 
             """
         }
