@@ -21,6 +21,7 @@ import decimal
 import enum
 import functools
 import hashlib
+import importlib
 import itertools
 import math
 import os
@@ -30,6 +31,7 @@ import select
 import socket
 import ssl
 import struct
+import sys
 import threading
 import time
 import unicodedata
@@ -250,6 +252,8 @@ class Changes:
     index: int
     #: With `from_now`: the position was no longer good, so any changes since then are never told.
     skipped: bool = False
+    #: The description by which the rows have their names. Every answer of `changes` has it.
+    dataset: Dataset | None = field(default=None, repr=False, compare=False)
 
 
 @dataclass(frozen=True, slots=True)
@@ -300,6 +304,7 @@ def quote(value: Value | Iterable[Value]) -> str:
 
 
 def _literal(value: object) -> str:
+    value = _plain(value)
     if isinstance(value, str):
         return "'" + str.replace(value, "'", "''") + "'"
     if isinstance(value, bool):
@@ -1184,9 +1189,61 @@ def _record(
     return record
 
 
+def _plain(value: Any) -> Any:
+    """A value of numpy or pandas as one of Python; any other as it is. Neither is imported for this."""
+    numpy, pandas = sys.modules.get("numpy"), sys.modules.get("pandas")
+    package = type(value).__module__.partition(".")[0]
+    if package == "pandas" and pandas:
+        if value is pandas.NA or value is pandas.NaT:
+            return None
+        return value.to_pydatetime(warn=False) if isinstance(value, pandas.Timestamp) else value
+    if package != "numpy" or not numpy or isinstance(value, numpy.timedelta64):
+        return value
+    if isinstance(value, numpy.datetime64):
+        day = value.astype("datetime64[D]")
+        moment = (day if day == value else value.astype("datetime64[us]")).item()
+        if isinstance(moment, int):
+            raise Invalid("a date is outside the years 1 to 9999")
+        return moment
+    if isinstance(value, numpy.floating):
+        # By its shortest text, so that a float32 of 0.1 does not become 0.10000000149.
+        return float(value if value.is_integer() else numpy.format_float_scientific(value))
+    if isinstance(value, numpy.ndarray) and not value.ndim:
+        return _plain(value[()]) if type(value) is numpy.ndarray else value
+    return value.tolist() if isinstance(value, numpy.generic | numpy.ndarray) else value
+
+
+def _fitted(value: Value, kind: str) -> Value:
+    """Undoes what pandas does to a column: NaN for a gap, floats for numbers beside a gap, and midnight for a date.
+    A float with more digits than it holds exactly may have been rounded, and stays a float."""
+    if isinstance(value, float):
+        if math.isnan(value):
+            return None
+        if kind in ("int64", "decimal") and value.is_integer() and abs(value) < 1 << 53:
+            return int(value)
+        if kind == "decimal" and abs(value) < 1e15 and float(f"{value:.15g}") == value:
+            return decimal.Decimal(f"{value:.15g}")
+    elif kind == "date" and isinstance(value, datetime.datetime) and value.time() == datetime.time():
+        return value.date()
+    return value
+
+
+#: The types of a DataFrame's columns, all of which can lack a value. Other kinds stay objects of Python.
+_DTYPES: Final = {
+    "bool": "boolean",
+    "int64": "Int64",
+    "double": "Float64",
+    "date": "datetime64[s]",
+    "timestamp": "datetime64[ms, UTC]",
+    "string": "string",
+}
+
+
 def _content(value: Value, kind: str, scale: int) -> tuple[int, bytes | None]:
     """A value for a field of this kind, as kind and content. A value of another kind goes as what it is: the node
     judges."""
+    if type(value) is not str:
+        value = _fitted(_plain(value), kind)
     if value is None:
         return 0, None
     if isinstance(value, bool):
@@ -1868,6 +1925,11 @@ class Caller:
         """Whom the cluster takes the caller for: `role/agency/system`."""
         return self._bound(self._attempt(deadline))[2]
 
+    def cluster(self, *, deadline: float | None = None) -> tuple[str, str]:
+        """The name and the id of the cluster that answers. A restored or recovered cluster has a new id."""
+        welcome = self._cluster.connection(self._attempt(deadline)).welcome
+        return welcome.cluster, welcome.cluster_id.hex()
+
     # Reading
 
     def describe(
@@ -2038,6 +2100,38 @@ class Caller:
         wanted = None if fields is None else _texts(fields, "fields")
         return self._scan(dataset, selection, where, _column(order), limit, wanted, max_age, deadline)
 
+    def dataframe(self, dataset: str, *, fields: Iterable[str] | None = None, **options: Any) -> Any:
+        """A `scan` with these options as a `pandas.DataFrame`, whose index has the keys.
+
+        The columns' types come from the fields, so codes stay texts and integers stay exact beside a gap. A column with
+        a withheld value holds objects, among them `WITHHELD`: as a gap it would erase the value when written back."""
+        try:
+            pandas = importlib.import_module("pandas")
+        except ImportError as error:
+            error.add_note("dataframe() needs pandas 2 or later: pip install pandas")
+            raise
+        wanted = None if fields is None else _texts(fields, "fields")
+
+        def describe() -> _Known:
+            return self._newest(dataset, options.get("max_age"), self._attempt(options.get("deadline")))
+
+        known, keys = describe(), []
+        columns: dict[str, list[Value]] = {name: [] for name in known.columns(wanted)[1]}
+        changed = Invalid("the dataset's fields changed during the scan: begin it again", _INVALID_TOKEN)
+        for record in self.scan(dataset, fields=wanted, **options):
+            if record.keys() != columns.keys():
+                raise changed
+            keys.append(record.key)
+            for name, value in record.items():
+                columns[name].append(value)
+        if not describe().is_like(known):
+            raise changed
+        index, series = pandas.Index(keys, dtype="string", name=known.dataset.key_name), {}
+        for name, values in columns.items():
+            dtype = object if Hidden in map(type, values) else _DTYPES.get(known.fields[name].kind, object)
+            series[name] = pandas.Series(values, index=index, dtype=dtype)
+        return pandas.DataFrame(series, index=index)
+
     def _scan(
         self,
         code: str,
@@ -2160,7 +2254,8 @@ class Caller:
                 if record is not None:
                     record.disclosure = info.disclosure
                 told.append(Change(key, record))
-            return Changes(begins, told, whole, after, info[0], bool(begins and from_now and since)), info
+            skipped = bool(begins and from_now and since)
+            return Changes(begins, told, whole, after, info[0], skipped, known.dataset), info
 
         answer: Changes = _decoded(_Reading(self, dataset, None, attempt).ask, ask)
         return answer
@@ -2387,6 +2482,7 @@ class DatasetCalls:
         self.count = functools.partial(caller.count, code)
         self.count_by = functools.partial(caller.count_by, code)
         self.scan = functools.partial(caller.scan, code)
+        self.dataframe = functools.partial(caller.dataframe, code)
         self.changes = functools.partial(caller.changes, code)
         self.put = functools.partial(caller.put, code)
         self.update = functools.partial(caller.update, code)
