@@ -88,4 +88,12 @@ import Testing
         let tests = try ChildProcess.run("/bin/sh", ["-c", "cd \"$0\" && exec python3 -B -m unittest", folder])
         #expect(tests.status == 0, "\(tests.errors)")
     }
+
+    /// The short form of `Tests/Copy/run`: `kho-copy` with real nodes and SQLite.
+    @Test func aWholeCopyEqualsAScan() throws {
+        let programs: String = try BuiltPrograms.folder
+        let words: [String] = ["KHO_TESTED_BIN=\(programs)", Repository.checkout + "/Tests/Copy/run", "--short"]
+        let tests = try ChildProcess.run("/usr/bin/env", words, timeoutMilliseconds: 300_000)
+        #expect(tests.status == 0, "\(tests.errors)")
+    }
 }

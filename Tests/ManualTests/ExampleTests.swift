@@ -12,13 +12,14 @@ import Testing
     static let pages: [String] = [
         "concepts/catalogue", "concepts/rights", "data/import", "data/export", "sharing/disclosures", "data/changes",
         "data/indexes", "data/filters", "clients/bus", "clients/http-gateway", "clients/http", "clients/libraries",
-        "sharing/stewardship", "sharing/reports", "sharing/persons", "sharing/open-data",
+        "sharing/stewardship", "sharing/reports", "sharing/persons", "sharing/open-data", "data/copy",
     ].map { "docs/\($0).md" }
 
     /// Gives the reader the programs, the source and an empty home.
     private static let preparation: String = """
         checkout=$PWD
         export LC_ALL=C.UTF-8 PATH="$programs:$PATH" HOME=/tmp/kho-by-hand
+        kho-copy() { PYTHONPATH="$checkout/Sources/Clients/Python" python3 -B -m kho_copy "$@"; }
         cd
 
         """

@@ -1,0 +1,244 @@
+"""Reads a dataset into a target, by its changes or by scans, and decides what an error of the cluster means."""
+
+import itertools
+import time
+from collections.abc import Callable, Iterator
+from dataclasses import dataclass
+
+import kho
+
+from .columns import described
+from .messages import Exit, Failure, Transient, report, wordings
+from .target import Target
+
+DENIED, PAUSED, INVALID_TOKEN, NO_CHANGES, LIMIT_REACHED = 2003, 2005, 3004, 3008, 4002
+#: The longest wait that a node allows.
+WAIT_SECONDS = 25
+#: The most rows of an answer. A node also bounds its bytes.
+CHANGES_ROWS = 4096
+#: The records of a scan in one transaction. Each may have 1 MiB.
+SCAN_ROWS = 256
+#: Between two scans, the description is read this often, to notice other fields or a lost right.
+POLL_SECONDS = 10
+
+
+@dataclass
+class Options:
+    """The command line; `kho-copy --help` explains the members."""
+
+    dataset: str
+    url: str
+    table: str
+    context: str | None
+    follow: bool
+    interval: int
+    delete_when_revoked: bool
+    anew: bool
+    purpose: str
+    case: str
+
+
+class Copier:
+    """Works until the copy is whole, or with `--follow` until something fails."""
+
+    def __init__(self, connect: Callable[[], kho.Client], target: Target, options: Options) -> None:
+        self._connect = connect
+        self._target = target
+        self._progress = target.progress
+        self._options = options
+        #: Whether an answer has been stored.
+        self.has_advanced = False
+
+    def run(self) -> None:
+        """Raises `Failure` for every error of the cluster or the database."""
+        try:
+            try:
+                self._copy()
+            except _NoRight:
+                # An open connection hides everything from a deactivated principal too. Only a new one says which it is.
+                self._copy()
+        except _NoRight as refusal:
+            raise self._refused(refusal.cluster) from None
+        except kho.KhoError as error:
+            self._target.mark("paused" if error.number == PAUSED else "stale")
+            if error.number in (PAUSED, LIMIT_REACHED):
+                raise Transient(Exit.LATER, *wordings(error)) from None
+            if isinstance(error, kho.Unavailable):
+                raise Transient(Exit.UNAVAILABLE, *wordings(error)) from None
+            is_unknown = isinstance(error, kho.Unauthenticated)
+            raise Failure(Exit.DENIED if is_unknown else Exit.FAILURE, *wordings(error)) from None
+
+    def _copy(self) -> None:
+        with self._connect() as client:
+            caller = client.stating(self._options.purpose, self._options.case)
+            self._origin(caller)
+            try:
+                for answer in self._answers(caller):
+                    self._store(caller, answer)
+                    if answer.whole and not self._options.follow:
+                        return
+            except kho.Denied as error:
+                if error.number != DENIED:
+                    raise
+                raise _NoRight(self._origin(caller)[1]) from None
+
+    def _answers(self, caller: kho.Caller) -> Iterator[kho.Changes]:
+        """Never ends. KHO-2003 comes out of it only if the caller may not even scan."""
+        while True:
+            if _can_follow(self._describe(caller)):
+                yield from self._changes(caller)
+            dataset = self._describe(caller)
+            yield from self._scan(caller, dataset)
+            due = time.monotonic() + self._options.interval
+            while (left := due - time.monotonic()) > 0:
+                time.sleep(min(left, POLL_SECONDS))
+                now = self._describe(caller)
+                if _can_follow(now) or (described(now), now.actions) != (described(dataset), dataset.actions):
+                    break
+
+    def _changes(self, caller: kho.Caller) -> Iterator[kho.Changes]:
+        """Ends when the dataset can no longer be followed."""
+        position = b"" if self._options.anew else bytes.fromhex(self._progress.position)
+        wait = 0
+        while True:
+            try:
+                answer = caller.changes(self._options.dataset, position, wait, rows=CHANGES_ROWS)
+            except kho.KhoError as error:
+                if error.number in (DENIED, NO_CHANGES):
+                    return
+                if error.number == INVALID_TOKEN:
+                    raise self._other_cluster() from None
+                raise
+            assert answer.dataset is not None
+            self._check_pause(answer.dataset)
+            if answer.begins or described(answer.dataset) == self._target.expected:
+                yield answer
+                position, wait = answer.position, WAIT_SECONDS if answer.whole else 0
+            else:
+                # A node begins no new copy for some changes of the columns, such as another name of the key.
+                position = b""
+
+    def _scan(self, caller: kho.Caller, dataset: kho.Dataset) -> Iterator[kho.Changes]:
+        """One scan, as the answers of a new copy without positions."""
+        code, names = dataset.code, [each.name for each in dataset.fields]
+        records, cluster = caller.scan(code), caller.cluster()
+        begins, whole = True, False
+        while not whole:
+            try:
+                part = list(itertools.islice(records, SCAN_ROWS))
+            except kho.Unavailable as error:
+                if error.number != LIMIT_REACHED:
+                    raise
+                # Trying again would use up each day's limit on the same records.
+                self._target.mark("stale")
+                raise Failure(
+                    Exit.LATER,
+                    f"{error}; a scan cannot be resumed, so ask the owner for a higher limit or the right to watch",
+                    f"{wordings(error)[1]}; không thể quét tiếp, hãy đề nghị nâng giới hạn hoặc cấp quyền watch",
+                ) from None
+            whole = len(part) < SCAN_ROWS
+            now = self._describe(caller)
+            is_same = (now.number, described(now), caller.cluster()) == (dataset.number, described(dataset), cluster)
+            if not is_same or any(list(each) != names for each in part):
+                raise Transient(
+                    Exit.LATER, f"{code} was redefined during the scan", f"{code} đã được định nghĩa lại trong khi quét"
+                )
+            if begins:
+                lack = "watch" if dataset.keeps_changes else "changes: true"
+                report(
+                    f'without "{lack}", each update reads all of {code}',
+                    f'vì không có "{lack}", mỗi lần cập nhật phải đọc toàn bộ {code}',
+                )
+            yield kho.Changes(begins, [kho.Change(each.key, each) for each in part], whole, b"", 0, dataset=dataset)
+            begins = False
+
+    def _describe(self, caller: kho.Caller) -> kho.Dataset:
+        datasets = caller.describe(self._options.dataset)
+        if not datasets:
+            raise kho.Denied("the caller sees no such dataset")
+        self._check_pause(datasets[0])
+        return datasets[0]
+
+    def _check_pause(self, dataset: kho.Dataset) -> None:
+        """A node would go on by the caller's other rights, and the table would lose columns for the pause's days."""
+        held = {each.number for each in self._progress.columns if each.is_shown}
+        for field, until in dataset.paused_fields:
+            if field.number in held and not self._options.anew:
+                error = kho.Denied(f"sharing is paused: until {until}", PAUSED)
+                error.vietnamese = "việc chia sẻ đang tạm ngừng"
+                raise error
+
+    def _store(self, caller: kho.Caller, answer: kho.Changes) -> None:
+        assert answer.dataset is not None
+        progress, name = self._progress, self._progress.name
+        progress.principal, cluster = self._origin(caller)
+        # After a failover between the answer and this call, only the next answer is of the new cluster.
+        if answer.begins:
+            if progress.clusters and progress.clusters[-1] != cluster:
+                report(f"the cluster has a new id, {cluster}", f"cụm có mã định danh mới: {cluster}")
+            progress.clusters = [each for each in progress.clusters if each != cluster] + [cluster]
+            report(f"a new copy of {progress.dataset} begins", f"bắt đầu bản sao mới của {progress.dataset}")
+        is_news = answer.begins or progress.state != "whole" or not self.has_advanced
+        self._target.apply(answer, answer.dataset)
+        self.has_advanced, self._options.anew = True, False
+        if answer.whole and is_news:
+            report(f"{name} is whole; records: {progress.records}", f"{name} đã đầy đủ; số bản ghi: {progress.records}")
+
+    def _origin(self, caller: kho.Caller) -> tuple[str, str]:
+        """The principal and the cluster's id. Refuses a wrong context, which would replace or empty the table."""
+        progress = self._progress
+        name, cluster = caller.cluster()
+        principal = f"{name}/{caller.principal()}"
+        if not self._options.anew:
+            if progress.principal not in ("", principal):
+                raise Failure(
+                    Exit.CONFIGURATION,
+                    f"{progress.name} is the copy of {progress.principal}, not of {principal}; "
+                    "check --context, or replace its rows with --anew",
+                    f"{progress.name} là bản sao của {progress.principal}, không phải của {principal}; "
+                    "hãy kiểm tra --context hoặc thay các dòng bằng --anew",
+                )
+            if cluster in progress.clusters[:-1]:
+                raise self._other_cluster()
+        return principal, cluster
+
+    def _other_cluster(self) -> Failure:
+        name = self._progress.name
+        return Failure(
+            Exit.CONFIGURATION,
+            f"{name} is a copy from another cluster; check --context, or replace its rows with --anew",
+            f"{name} là bản sao từ một cụm khác; hãy kiểm tra --context hoặc thay các dòng bằng --anew",
+        )
+
+    def _refused(self, cluster: str) -> Failure:
+        """The right is gone only if the cluster that gave the copy refuses the principal that got it."""
+        code, name = self._options.dataset, self._progress.name
+        if self._options.anew or self._progress.clusters[-1:] != [cluster]:
+            self._target.mark("stale")
+            return Failure(
+                Exit.DENIED,
+                f"KHO-2003 the cluster {cluster} has no dataset {code} that the caller may scan; "
+                "check the code and --context",
+                f"KHO-2003 cụm {cluster} không có tập dữ liệu {code} mà bên gọi được quét; "
+                "hãy kiểm tra mã và --context",
+            )
+        self._target.revoke(self._options.delete_when_revoked)
+        english, vietnamese = f"KHO-2003 the right to copy {code} is gone", f"KHO-2003 không còn quyền sao chép {code}"
+        if not self._progress.records:
+            return Failure(Exit.REVOKED, f"{english}; {name} is empty now", f"{vietnamese}; {name} hiện đã trống")
+        return Failure(
+            Exit.REVOKED,
+            f"{english}; stop using {name}, or empty it with --delete-when-revoked",
+            f"{vietnamese}; hãy ngừng dùng {name} hoặc xóa các dòng bằng --delete-when-revoked",
+        )
+
+
+class _NoRight(Exception):
+    """The cluster of this id refuses a scan, and no pause is the reason."""
+
+    def __init__(self, cluster: str) -> None:
+        self.cluster = cluster
+
+
+def _can_follow(dataset: kho.Dataset) -> bool:
+    return dataset.keeps_changes and (kho.Action.WATCH | kho.Action.SCAN) in dataset.actions

@@ -1,0 +1,118 @@
+"""What a copy needs of a database."""
+
+import abc
+import contextlib
+from collections.abc import Iterator, Sequence
+from typing import Any
+
+import kho
+
+from .messages import Exit, Failure, Transient
+
+Row = Sequence[Any]
+
+
+class Database(abc.ABC):
+    """A connection in autocommit mode. Names enter statements by `quoted`, and values as parameters only."""
+
+    #: The mark of a parameter.
+    parameter: str
+    #: The statement that begins a transaction which writes.
+    begin: str
+    #: The operator "differs", under which NULL equals NULL.
+    differs: str
+    #: An expression for the list `{}` with a parameter appended.
+    appended: str
+    #: The DB-API module, and its connection.
+    driver: Any
+    connection: Any
+
+    @abc.abstractmethod
+    def type(self, kind: str, scale: int = 0) -> str:
+        """The type of a column for one of Kho's kinds."""
+
+    @abc.abstractmethod
+    def holds(self, value: kho.Value) -> bool:
+        """Whether the database can store the value."""
+
+    @abc.abstractmethod
+    def stored(self, value: kho.Value) -> object:
+        """The value as a parameter."""
+
+    @abc.abstractmethod
+    def columns(self, table: str) -> list[str]:
+        """The names of the columns of a table or view; empty if there is none."""
+
+    @abc.abstractmethod
+    def lock(self, name: str) -> bool:
+        """Takes a lock until `close` or the end of the process. False if another one holds it for over 2 s."""
+
+    @abc.abstractmethod
+    def create_shared(self, statement: str) -> None:
+        """Runs a CREATE … IF NOT EXISTS that others may run at the same moment."""
+
+    @abc.abstractmethod
+    def scrub(self) -> None:
+        """Removes deleted values from the database's files, as far as that disturbs no reader."""
+
+    @abc.abstractmethod
+    def is_transient(self, error: Any) -> bool:
+        """Whether an error of the driver may go away by itself."""
+
+    def close(self) -> None:
+        self.connection.close()
+
+    def quoted(self, name: str) -> str:
+        """A name for a statement."""
+        return '"' + name.replace('"', '""') + '"'
+
+    def parameters(self, count: int) -> str:
+        """So many marks, with commas."""
+        return ", ".join([self.parameter] * count)
+
+    def run(self, statement: str, values: Row = ()) -> list[Row]:
+        """Runs a statement, and returns its rows."""
+        with self.failures():
+            cursor = self.connection.execute(statement, values)
+            return list(cursor) if cursor.description else []
+
+    def run_each(self, statement: str, rows: Sequence[Row]) -> None:
+        """Runs a statement once for each row of parameters."""
+        with self.failures():
+            self.connection.cursor().executemany(statement, rows)
+
+    def attempt(self, statement: str) -> bool:
+        """Runs a statement within a transaction, which goes on if the database refuses the statement."""
+        self.run("SAVEPOINT attempt")
+        try:
+            self.run(statement)
+        except Transient:
+            raise
+        except Failure:
+            self.run("ROLLBACK TO attempt")
+            return False
+        return True
+
+    @contextlib.contextmanager
+    def transaction(self) -> Iterator[None]:
+        self.run(self.begin)
+        try:
+            yield
+            self.run("COMMIT")
+        except BaseException:
+            with contextlib.suppress(Failure):
+                self.run("ROLLBACK")
+            raise
+
+    @contextlib.contextmanager
+    def failures(self) -> Iterator[None]:
+        """Raises the driver's errors as `Failure`."""
+        try:
+            yield
+        except self.driver.Error as error:
+            # PostgreSQL's further lines quote rows, which do not belong in a log.
+            reason = str(error).partition("\n")[0]
+            texts = f"the database reports: {reason}", f"cơ sở dữ liệu báo lỗi: {reason}"
+            if self.is_transient(error):
+                raise Transient(Exit.UNAVAILABLE, *texts) from None
+            raise Failure(Exit.DATABASE, *texts) from None

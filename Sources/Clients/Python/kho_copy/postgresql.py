@@ -1,0 +1,101 @@
+"""PostgreSQL, by psycopg."""
+
+import importlib
+import time
+from typing import Any
+
+import kho
+
+from .database import Database
+from .messages import Exit, Failure
+
+TYPES = {
+    "bool": "boolean",
+    "int64": "bigint",
+    "double": "double precision",
+    "date": "date",
+    "timestamp": "timestamptz",
+    "bytes": "bytea",
+    "list": "text[]",
+}
+#: SQLSTATEs of a lost connection, a deadlock, too many connections, a lock's timeout and a server that stops.
+TRANSIENT = ("08", "40", "53300", "55P03", "57P")
+
+
+class PostgreSQL(Database):
+    """A session that sees the first schema of its search path only, so that no other schema's table is changed."""
+
+    parameter = "%s"
+    begin = "BEGIN"
+    differs = "IS DISTINCT FROM"
+    appended = "array_append({}, %s::text)"
+
+    def __init__(self, url: str) -> None:
+        try:
+            self.driver = importlib.import_module("psycopg")
+        except ImportError:
+            raise Failure(
+                Exit.CONFIGURATION,
+                "PostgreSQL needs psycopg: pip install 'psycopg[binary]'",
+                "PostgreSQL cần psycopg: pip install 'psycopg[binary]'",
+            ) from None
+        with self.failures():
+            try:
+                self.connection = self.driver.connect(
+                    url, autocommit=True, client_encoding="UTF8", fallback_application_name="kho-copy"
+                )
+            except (self.driver.ProgrammingError, UnicodeError):
+                # The driver's message may quote the password.
+                raise Failure(
+                    Exit.USAGE,
+                    "the URL is not valid; write postgresql://USER@HOST:PORT/DATABASE",
+                    "URL không hợp lệ; hãy viết postgresql://USER@HOST:PORT/DATABASE",
+                ) from None
+        encoding = self.run("SHOW server_encoding")[0][0]
+        if encoding not in ("UTF8", "SQL_ASCII"):
+            raise Failure(
+                Exit.CONFIGURATION,
+                f"the database has the encoding {encoding}; use one with UTF8",
+                f"cơ sở dữ liệu dùng bảng mã {encoding}; hãy dùng cơ sở dữ liệu có bảng mã UTF8",
+            )
+        self.run("SELECT set_config('search_path', quote_ident(current_schema()), false)")
+
+    def quoted(self, name: str) -> str:
+        # psycopg finds its marks within quotation marks too.
+        return super().quoted(name).replace("%", "%%")
+
+    def type(self, kind: str, scale: int = 0) -> str:
+        return f"numeric(19, {scale})" if kind == "decimal" else TYPES.get(kind, "text")
+
+    def holds(self, value: kho.Value) -> bool:
+        if isinstance(value, list):
+            return all(map(self.holds, value))
+        return not isinstance(value, str) or "\0" not in value
+
+    def stored(self, value: kho.Value) -> object:
+        return value
+
+    def columns(self, table: str) -> list[str]:
+        condition = "attrelid = to_regclass(quote_ident(%s)) AND attnum > 0 AND NOT attisdropped"
+        return [row[0] for row in self.run(f"SELECT attname FROM pg_attribute WHERE {condition}", [table])]
+
+    def lock(self, name: str) -> bool:
+        statement = "SELECT pg_try_advisory_lock(hashtextextended(concat(current_schema(), %s::text), 0))"
+        for _ in range(20):
+            if self.run(statement, [name])[0][0]:
+                return True
+            time.sleep(0.1)
+        return False
+
+    def create_shared(self, statement: str) -> None:
+        with self.transaction():
+            self.run("SELECT pg_advisory_xact_lock(hashtextextended('kho-copy', 0))")
+            self.run(statement)
+
+    def scrub(self) -> None:
+        """Only VACUUM FULL would, and that locks readers out."""
+
+    def is_transient(self, error: Any) -> bool:
+        if error.sqlstate is None:
+            return isinstance(error, self.driver.OperationalError)
+        return bool(error.sqlstate.startswith(TRANSIENT))

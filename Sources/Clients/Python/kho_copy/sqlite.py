@@ -1,0 +1,96 @@
+"""SQLite, by Python's own module."""
+
+import datetime
+import decimal
+import json
+import os
+import sqlite3
+from typing import Any
+
+import kho
+
+from .database import Database
+from .messages import Exit, Failure
+
+#: How long a statement waits for another writer.
+BUSY_SECONDS = 60
+JSON = json.JSONEncoder(ensure_ascii=False, separators=(",", ":"))
+
+
+class SQLite(Database):
+    """A database file. A new one is private to its owner and in WAL mode, so that readers never wait."""
+
+    parameter = "?"
+    begin = "BEGIN IMMEDIATE"
+    differs = "IS NOT"
+    appended = "json_insert({}, '$[#]', ?)"
+    driver = sqlite3
+
+    def __init__(self, path: str) -> None:
+        if sqlite3.sqlite_version_info < (3, 35):
+            raise Failure(
+                Exit.CONFIGURATION,
+                f"this Python has SQLite {sqlite3.sqlite_version}; use one with 3.35 or later",
+                f"Python này có SQLite {sqlite3.sqlite_version}; hãy dùng bản có SQLite 3.35 trở lên",
+            )
+        self._path = os.path.realpath(path)
+        self._lock: sqlite3.Connection | None = None
+        try:
+            os.close(os.open(self._path, os.O_RDWR | os.O_CREAT, 0o600))
+        except OSError as error:
+            reason = f"{self._path}: {error.strerror}"
+            raise Failure(Exit.DATABASE, f"cannot open {reason}", f"không mở được {reason}") from None
+        with self.failures():
+            self.connection = sqlite3.connect(self._path, timeout=BUSY_SECONDS, isolation_level=None)
+        if self.run("PRAGMA page_count")[0][0] == 0:
+            self.run("PRAGMA journal_mode = WAL")
+        self.run("PRAGMA secure_delete = ON")
+
+    def close(self) -> None:
+        super().close()
+        if self._lock is not None:
+            self._lock.close()
+
+    def type(self, kind: str, scale: int = 0) -> str:
+        # NUMERIC would round a decimal to 15 digits.
+        exact = "TEXT" if scale else "INTEGER"
+        types = {"bool": "INTEGER", "int64": "INTEGER", "double": "REAL", "decimal": exact, "bytes": "BLOB"}
+        return types.get(kind, "TEXT")
+
+    def holds(self, value: kho.Value) -> bool:
+        return True
+
+    def stored(self, value: kho.Value) -> object:
+        if isinstance(value, list):
+            return JSON.encode(value) if value else "[]"
+        if isinstance(value, datetime.datetime):
+            return value.replace(tzinfo=None).isoformat(timespec="milliseconds") + "Z"
+        if isinstance(value, datetime.date):
+            return value.isoformat()
+        return format(value, "f") if isinstance(value, decimal.Decimal) else value
+
+    def columns(self, table: str) -> list[str]:
+        return [row[0] for row in self.run("SELECT name FROM pragma_table_info(?)", [table])]
+
+    def lock(self, name: str) -> bool:
+        # An empty database serves as the lock file, since SQLite's locks work on every system.
+        with self.failures():
+            self._lock = sqlite3.connect(f"{self._path}-{name}.lock", timeout=2, isolation_level=None)
+            try:
+                self._lock.executescript("PRAGMA journal_mode = OFF; BEGIN EXCLUSIVE")
+            except sqlite3.Error as error:
+                if self.is_transient(error):
+                    return False
+                raise
+        return True
+
+    def create_shared(self, statement: str) -> None:
+        self.run(statement)
+
+    def scrub(self) -> None:
+        self.run("PRAGMA busy_timeout = 0")
+        self.run("PRAGMA wal_checkpoint(TRUNCATE)")
+        self.run(f"PRAGMA busy_timeout = {BUSY_SECONDS * 1000}")
+
+    def is_transient(self, error: Any) -> bool:
+        return getattr(error, "sqlite_errorcode", 0) & 0xFF == sqlite3.SQLITE_BUSY

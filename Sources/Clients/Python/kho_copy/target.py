@@ -1,0 +1,142 @@
+"""A copy in a database: its table, the new copy beside it, and its progress."""
+
+import datetime
+import hashlib
+
+import kho
+
+from .columns import UNSTORED, Column, described
+from .database import Database
+from .messages import Exit, Failure, Transient, report
+from .progress import Progress, State
+from .table import Table
+
+
+class Target:
+    """Holds the copy's lock. Each change is one transaction; after a failed one the object must not be used."""
+
+    def __init__(self, database: Database, name: str, dataset: str) -> None:
+        self._database = database
+        digest = hashlib.sha256(name.encode()).hexdigest()[:16]
+        self._incoming_name = f"kho_incoming_{digest}"
+        if not database.lock(digest):
+            raise Transient(
+                Exit.LATER, f"another kho-copy is writing to {name}", f"một kho-copy khác đang ghi vào {name}"
+            )
+        self.progress = Progress.load(database, name) or Progress(name, dataset)
+        self._check_tables(dataset)
+        #: Whether the next whole copy may have unstored values that this run has not reported.
+        self._may_lack_values = True
+
+    @property
+    def expected(self) -> list[Column]:
+        """The columns of an answer that continues from the position."""
+        return self.progress.incoming or [each for each in self.progress.columns if each.is_shown]
+
+    def apply(self, answer: kho.Changes, dataset: kho.Dataset) -> None:
+        """Stores rows and position together. A new copy reaches the table in the transaction that makes it whole."""
+        progress = self.progress
+        with self._database.transaction():
+            if answer.begins:
+                progress.incoming = described(dataset)
+                self._incoming.drop()
+                self._incoming.create()
+            if progress.incoming:
+                self._may_lack_values |= not self._incoming.write(answer.rows)
+                if answer.whole:
+                    self._publish(f"{progress.clusters[-1]}/{dataset.number}")
+            else:
+                progress.records -= self._table.count_keys(answer.rows)
+                self._may_lack_values |= not self._table.write(answer.rows)
+                progress.records += self._table.count_keys(answer.rows)
+            progress.position = answer.position.hex()
+            progress.state = "whole" if answer.whole else "copying"
+            if answer.whole:
+                progress.whole_at = self._database.stored(datetime.datetime.now(datetime.UTC))
+            progress.save(self._database)
+        if answer.whole:
+            self._database.scrub()
+            self._report_unstored()
+
+    def mark(self, state: State) -> None:
+        """Tells readers why the table is not being updated."""
+        if self.progress.principal:
+            self.progress.state = state
+            self.progress.save(self._database)
+
+    def revoke(self, deletes: bool) -> None:
+        """Discards an unfinished copy, and with `deletes` the table's rows."""
+        progress = self.progress
+        # First by itself: a foreign key of the user's may refuse the deletion.
+        self.mark("revoked")
+        with self._database.transaction():
+            self._incoming.drop()
+            progress.incoming, progress.position = [], ""
+            if deletes and progress.columns:
+                self._table.empty()
+                progress.records = 0
+            progress.save(self._database)
+        self._database.scrub()
+
+    @property
+    def _table(self) -> Table:
+        return Table(self._database, self.progress.name, self.progress.columns)
+
+    @property
+    def _incoming(self) -> Table:
+        return Table(self._database, self._incoming_name, self.progress.incoming)
+
+    def _check_tables(self, dataset: str) -> None:
+        """Refuses a table that is not this copy, and forgets a position that no longer describes the tables."""
+        progress, table, name = self.progress, self._table, self.progress.name
+        if not table.exists():
+            if progress.columns or progress.dataset != dataset:
+                self.progress = Progress(name, dataset)
+        elif not progress.columns or progress.dataset != dataset:
+            raise Failure(
+                Exit.CONFIGURATION,
+                f"the table {name} exists and is no copy of {dataset}; choose another name with --table",
+                f"bảng {name} đã có và không phải là bản sao của {dataset}; hãy chọn tên khác bằng --table",
+            )
+        elif missing := ", ".join(table.missing_columns()):
+            raise Failure(
+                Exit.CONFIGURATION,
+                f"the table {name} lacks the columns {missing}; drop it, or choose another name with --table",
+                f"bảng {name} thiếu các cột {missing}; hãy xóa bảng hoặc chọn tên khác bằng --table",
+            )
+        elif not progress.incoming and table.count() != progress.records:
+            report(
+                f"another program has added or deleted rows of {name}",
+                f"một chương trình khác đã thêm hoặc xóa dòng của {name}",
+            )
+            progress.position = ""
+        if progress.incoming and not self._incoming.exists():
+            progress.position = ""
+
+    def _publish(self, numbering: str) -> None:
+        progress = self.progress
+        if progress.columns:
+            table = self._table.altered(progress.incoming, numbering == progress.numbering)
+        else:
+            table = Table(self._database, progress.name, progress.incoming)
+            table.create()
+        table.mirror(self._incoming)
+        self._incoming.drop()
+        progress.columns, progress.incoming = list(table.columns.values()), []
+        progress.numbering, progress.records = numbering, table.count()
+        for name, column in table.columns.items():
+            if not column.is_shown:
+                report(
+                    f"{column.field} is no longer shown; the column {name} is in use, so it stays without values",
+                    f"{column.field} không còn được cung cấp; cột {name} đang được dùng nên được giữ lại và để trống",
+                )
+            elif name != column.field:
+                report(f"{column.field} is in the column {name}", f"{column.field} nằm trong cột {name}")
+
+    def _report_unstored(self) -> None:
+        if self._may_lack_values and (count := self._table.count_unstored()):
+            report(
+                f"rows with a value that the database cannot hold (U+0000): {count}; see the column {UNSTORED}",
+                f"số dòng có giá trị mà cơ sở dữ liệu không lưu được (U+0000): {count}; xem cột {UNSTORED}",
+            )
+        self._may_lack_values = False

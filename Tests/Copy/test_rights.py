@@ -1,0 +1,126 @@
+"""Which refusals empty a table, and which must not."""
+
+import shutil
+
+import kho
+from case import Case
+from cluster import Cluster, until
+from databases import PostgreSQLReader
+
+DELETE = "--delete-when-revoked"
+PAUSE = "--urgent --until 2099-01-01 --reason Test"
+
+
+class SQLite(Case):
+    def follow(self, *options):
+        process = self.start("--follow", DELETE, *options)
+        until(lambda: "is whole" in self.log.read_text())
+        return process
+
+    def test_every_row_stays_until_the_right_is_gone(self):
+        process = self.follow()
+        self.cluster.kho(f"agreement pause {self.code}-a {PAUSE}")
+        until(lambda: self.progress()["state"] == "paused")
+        self.assertEqual(len(self.rows()), 6)
+        self.cluster.kho(f"agreement pause {self.code}-a --cancel")
+        until(lambda: self.progress()["state"] == "whole")
+        self.cluster.kho(f"agreement revoke {self.code}-a --yes")
+        self.assertEqual((process.wait(120), self.rows(), self.progress()["state"]), (3, [], "revoked"))
+
+    def test_a_suspension_deletes_only_on_request(self):
+        self.copy()
+        self.cluster.kho(f"agreement suspend {self.code}-a")
+        self.assertIn("is gone", self.copy(status=3))
+        self.assertEqual(len(self.rows()), 6)
+        self.copy(DELETE, status=3)
+        self.assertEqual(self.rows(), [])
+        self.cluster.kho(f"agreement approve {self.code}-a")
+        self.copy_and_check()
+
+    def test_no_pause_takes_a_column(self):
+        self.copy()
+        before = self.rows()
+        for actions in (["get"], ["scan"], ["scan", "watch"]):
+            self.grant("b", fields=["bool"], actions=actions)
+            for paused in (f"dataset pause {self.code}", f"agreement pause {self.code}-a"):
+                self.cluster.kho(f"{paused} {PAUSE}")
+                self.assertIn("2099", self.copy(DELETE, status=75))
+                self.assertEqual(self.rows(), before)
+                self.cluster.kho(f"{paused} --cancel")
+
+    def test_a_wrong_or_deactivated_caller_deletes_nothing(self):
+        process = self.follow()
+        principal = {"kind": "principal", "agency": "reader", "code": "main"}
+        self.cluster.apply(principal | {"active": False})
+        self.addCleanup(self.cluster.kho, "principal activate reader/main")
+        self.assertEqual(process.wait(120), 77, self.log.read_text())
+        self.copy(DELETE, "--context", "owner", status=78)
+        self.copy(DELETE, "--context", "admin", "--anew", status=77)
+        self.assertEqual((len(self.rows()), self.progress()["state"]), (6, "stale"))
+        self.copy("--context", "owner", "--anew")
+        self.code = "misspelt"
+        self.copy(DELETE, "--context", "owner", status=78)
+        self.copy(DELETE, "--context", "owner", "--table", "new", status=77)
+        self.assertEqual(len(self.rows()), 6)
+
+    def test_without_watch_it_scans(self):
+        process = self.follow("--interval", "1")
+        self.grant(actions=["scan"])
+        for key in ("00", "01"):
+            self.owner.delete(self.code, key)
+            until(lambda: self.table() == self.scan())
+        self.assertIn('without "watch"', self.log.read_text())
+        self.grant(actions=["get", "watch"])
+        self.assertEqual((process.wait(120), self.rows()), (3, []))
+
+    def test_a_field_that_scans_do_not_show_is_not_null(self):
+        self.grant(fields=["bool"])
+        self.grant("b", fields=["string"], actions=["get"])
+        self.grant("c", fields=["date"], actions=["write"])
+        for changes in (True, False):
+            self.define(changes=changes)
+            self.copy()
+            self.assertEqual(self.table()["01"], {"bool": True, "string": kho.WITHHELD})
+
+    def test_a_daily_limit_keeps_the_unfinished_copy(self):
+        self.grant(recordsADay=4)
+        self.assertIn("KHO-4002", self.copy(DELETE, status=75))
+        self.assertNotIn("copy", self.database.tables())
+        self.grant(recordsADay=None)
+        self.assertNotIn("new copy", self.copy_and_check())
+        self.grant(recordsADay=4, actions=["scan"])
+        self.assertIn("cannot be resumed", self.copy("--follow", DELETE, status=75))
+        self.assertEqual(len(self.rows()), 6)
+
+
+class PostgreSQL(SQLite):
+    make_database = PostgreSQLReader
+
+
+class Restored(Case):
+    make_cluster = Cluster
+
+    def test_a_restored_cluster_gives_a_new_copy_and_the_former_one_is_refused(self):
+        cluster, nodes = self.cluster, self.cluster.folder / "nodes"
+        self.addCleanup(cluster.stop)
+        cluster.kho(f"agreement suspend {self.code}-a")
+        cluster.kho("node backup n1 last.kho")
+        cluster.kho(f"agreement approve {self.code}-a")
+        self.owner.put(self.code, "lost", {})
+        self.copy()
+        cluster.stop()
+        self.copy(DELETE, status=69)
+        former = nodes.rename(cluster.folder / "former")
+        cluster.kho("node restore last.kho --key backup.key --config n1.toml")
+        cluster.start(*cluster.admin)
+        until(lambda: cluster.kho(f"member add --learner {cluster.admin['q1']}", check=False))
+        self.copy(DELETE, status=77)
+        self.assertEqual(len(self.rows()), 7)
+        cluster.kho(f"agreement approve {self.code}-a")
+        self.assertIn("new id", self.copy_and_check())
+        cluster.stop()
+        shutil.rmtree(nodes)
+        former.rename(nodes)
+        cluster.start(*cluster.admin)
+        self.assertIn("another cluster", self.copy(status=78))
+        self.copy_and_check("--anew")
