@@ -1,0 +1,135 @@
+import Core
+import HTTPGateway
+import Reports
+
+/// Approves a request, or narrows an approved agreement: its fields, records, actions, term and daily limit.
+struct ApprovalForm: Form {
+    let agreement: Agreement
+    let records: OwnRecords
+    let verb: StewardVerb = .approve
+    let isGuarded: Bool = true
+
+    var visit: Visit { records.visit }
+    var subject: FormSubject { FormSubject(agreement, words) }
+    var title: String { say("Choose what to share") }
+
+    var obstacle: String? {
+        words.obstacle(agreement, unless: ["proposed", "approved"]) ?? words.obstacle(ofTerm: agreement)
+    }
+
+    private var conditions: ConditionEditor { ConditionEditor(records: records) }
+    private var isRequest: Bool { agreement.document.text("state") == "proposed" }
+    private var narrowsActions: Bool { (visit.agency.document["level"]?.int ?? 0) >= Int64(Level.four.rawValue) }
+    private var lastDay: LocalDay? { agreement.until.map { LocalDay(at: $0 - 1) } }
+
+    /// A request's rights to write are given only by a tick of the owner's.
+    var initial: FormData {
+        var data = FormData()
+        data[all: "field"] = agreement.fieldNames
+        data[all: "action"] = agreement.actions.filter { !isRequest || ($0 != "write" && $0 != "probe") }
+        data["until"] = lastDay.map { words.day($0) } ?? ""
+        data["limit"] = agreement.recordsADay.map { String($0) } ?? ""
+        return data
+    }
+
+    func edit(_ data: inout FormData, step: String) -> Bool { conditions.edit(&data, step: step) }
+
+    func questions(_ controls: Controls) async -> HTML {
+        let (consumer, dataset): (String, String) = (words.consumer(agreement), agreement.datasetName)
+        let lead: String =
+            isRequest
+            ? say(
+                """
+                \(consumer) asks for “\(dataset)”. You can give less than that. The next page shows exactly what \
+                they will get.
+                """)
+            : say(
+                """
+                \(consumer) has this agreement on “\(dataset)”. What you take away here needs a new request to \
+                come back.
+                """)
+        let selection: HTML = await conditions.questions(controls, existing: agreement.condition)
+        let parts: [HTML] = [
+            "<p>\(lead)</p>\n",
+            controls.fields(
+                say("Which fields?"), hint: say("Untick those that you do not give."), key: agreement.key,
+                agreement.fields),
+            selection,
+            actions(controls),
+            controls.day("until", lastDay == nil ? say("Last day (optional)") : say("Last day")),
+            controls.line(
+                "limit", say("Daily limit"),
+                hint: say("The most records with personal data that they may read in a day. Empty means no limit."),
+                isBrief: true),
+            controls.paragraph("reason", say("Reason, if you give less"), hint: say("The other agency will read it.")),
+        ]
+        return "\(parts)"
+    }
+
+    private func actions(_ controls: Controls) -> HTML {
+        let legend: String = say("What may they do?")
+        guard narrowsActions else {
+            let hint: String = say(
+                """
+                These cannot be unticked until the administrator upgrades the repository. If they are too many, \
+                refuse and ask for a new request.
+                """)
+            return controls.group(
+                "action", legend, hint: hint, "<p>\(words.actions(agreement.actions).capitalisedFirst)</p>")
+        }
+        let hint: String =
+            initial[all: "action"] == agreement.actions
+            ? "" : say("They also ask to change your data. That is given only if you tick it.")
+        return controls.actions(legend, hint: hint, agreement.actions)
+    }
+
+    /// Sends only the terms that differ. A name that the agreement lacks is sent too, and the node refuses it.
+    func read(_ answers: inout Answers) {
+        let unnarrowed: Document = answers.request
+        let fields: [String] = answers.fields()
+        if Set(fields) != Set(agreement.fieldNames) { answers.set(.fields, names: fields) }
+        conditions.read(&answers)
+        if narrowsActions, Set(answers.data[all: "action"]) != Set(agreement.actions) {
+            let actions: [String] = answers.actions()
+            answers.set(.actions, names: actions)
+        }
+        readTerm(&answers)
+        readLimit(&answers)
+        let missing: String? = answers.request == unnarrowed ? nil : say("Enter the reason why you give less")
+        answers.takeText(.reason, missing: missing)
+    }
+
+    private func readTerm(_ answers: inout Answers) {
+        var tooLate: String?
+        if let last = lastDay.map({ words.day($0) }) {
+            tooLate = say("Enter \(last) or an earlier day: the term cannot be extended")
+        }
+        guard let day = answers.day("until", missing: tooLate), day != lastDay else { return }
+        if let lastDay, let tooLate, day > lastDay { return answers.fail("until", tooLate) }
+        answers.set(.until, day: day)
+    }
+
+    private func readLimit(_ answers: inout Answers) {
+        let text: String = answers.data["limit"]
+        if text.isEmpty, agreement.recordsADay == nil { return }
+        let highest: Int64 = agreement.recordsADay ?? Int64(UInt32.max)
+        guard let limit = Typed.whole(text), limit >= 1, limit <= highest else {
+            let most: String = words.number(UInt64(clamping: highest))
+            return answers.fail("limit", say("Enter a daily limit from 1 to \(most)"))
+        }
+        if limit != agreement.recordsADay { answers.set(.recordsADay, .int(limit)) }
+    }
+
+    func check(_ answers: Answers, preview: Document) async -> Check {
+        let button: String = isRequest ? say("Approve and share") : say("Approve these terms")
+        return await ApprovalCheck(before: agreement, preview: preview, records: records).check(answers, button: button)
+    }
+}
+
+extension Words {
+    /// Says that an approval comes too late; nil within the term.
+    func obstacle(ofTerm agreement: Agreement) -> String? {
+        guard agreement.document.text("term") == "past" else { return nil }
+        return say("The last day has passed. The other agency must send a new request.")
+    }
+}

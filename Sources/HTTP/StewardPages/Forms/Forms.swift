@@ -1,0 +1,46 @@
+import Core
+import HTTPGateway
+
+/// Finds the form of an address.
+enum Forms {
+    /// Answers `/SECTION/CODE/VERB`. The other party's form is not found, like one of a hidden object.
+    ///
+    /// - Parameter body: nil for a GET.
+    static func answer(
+        verb: String, section: String, code: String, body: [UInt8]?, visit: Visit
+    ) async throws(Problem) -> WebResponse {
+        let flow = FormFlow(visit: visit, form: try await form(verb, section, code, visit))
+        guard let body else { return await flow.begin() }
+        guard let data = FormData(body: body) else {
+            throw Problem(.invalidRequest).saying("The form cannot be read. Open it again.")
+        }
+        return try await flow.answer(data)
+    }
+
+    static func form(
+        _ verb: String, _ section: String, _ code: String, _ visit: Visit
+    ) async throws(Problem) -> any Form {
+        switch (Section(rawValue: section), verb) {
+        case (.catalogue?, "propose"): return ProposalForm(visit: visit, dataset: try await visit.listed(code))
+        case (.agreements?, _): return try await form(verb, of: try await visit.agreement(code), visit)
+        case (.datasets?, "review"): return DutyForm(visit: visit, verb: .review, dataset: try visit.own(code))
+        case (.datasets?, "confirm"): return DutyForm(visit: visit, verb: .confirm, dataset: try visit.own(code))
+        case (.datasets?, "pause"): return PauseForm(visit, dataset: try visit.own(code))
+        default: throw .nothingHere
+        }
+    }
+
+    private static func form(_ verb: String, of agreement: Agreement, _ visit: Visit) async throws(Problem) -> any Form
+    {
+        let isOwner: Bool = agreement.owner == visit.agency.code
+        guard isOwner != (verb == "withdraw") else { throw .nothingHere }
+        switch verb {
+        case "approve": return ApprovalForm(agreement: agreement, records: try await OwnRecords(of: agreement, visit))
+        case "resume": return ResumptionForm(agreement: agreement, records: try await OwnRecords(of: agreement, visit))
+        case "pause": return PauseForm(visit, agreement: agreement)
+        default:
+            guard let stop = StopForm.Stop(rawValue: verb) else { throw .nothingHere }
+            return StopForm(visit: visit, stop: stop, agreement: agreement)
+        }
+    }
+}
