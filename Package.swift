@@ -362,7 +362,7 @@ let testTargets: [Target] = [
     tests(
         "Tests/HTTP/StewardPagesTests",
         uses: [
-            "kho", "kho-http", "StewardPages", "HTTPGateway", "khod", "KhoClient", "Wire", "Configuration", "Core",
+            "kho", "kho-http", "StewardPages", "HTTPGateway", "khod", "KhoClient", "Records", "Configuration", "Core",
             "Harness", "TestSupport", nio,
         ]),
     tests(

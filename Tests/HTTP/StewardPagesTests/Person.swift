@@ -63,7 +63,7 @@ struct ShownPage: Sendable {
         Self.unescaped(html.replacing(/<[^>]*>/, with: "")).split(whereSeparator: \.isWhitespace).joined(separator: " ")
     }
 
-    var title: String { Self.unescaped(String(html.firstMatch(of: /<title>(.*) – /)?.1 ?? "")) }
+    var title: String { Self.unescaped(String(html.firstMatch(of: #/<title>(.*) – /#)?.1 ?? "")) }
 
     var links: [String] { html.matches(of: /href="([^"]*)"/).map { Self.unescaped(String($0.1)) } }
 
