@@ -13,6 +13,7 @@ import Testing
         "concepts/catalogue", "concepts/rights", "data/import", "data/export", "sharing/disclosures", "data/changes",
         "data/indexes", "data/filters", "clients/bus", "clients/http-gateway", "clients/http", "clients/libraries",
         "sharing/stewardship", "sharing/reports", "sharing/persons", "sharing/open-data", "data/copy",
+        "sharing/steward-pages",
     ].map { "docs/\($0).md" }
 
     /// Gives the reader the programs, the source and an empty home.

@@ -70,6 +70,7 @@ struct LongCommand {
             #"Tests/Delays/run '^ReplicaTests\.' 5 200"#, to: "Tests/Delays/run LaneThreadTests 2 200",
             since: "a round of these tests takes minutes"),
         .read("Tests/HTTP/Browser/run public", since: "installs Chromium and Datasette"),
+        .read("Tests/HTTP/Browser/run stewards", since: "installs Chromium, Apache and an OpenID provider"),
         .read("Tests/HTTP/try-csharp", since: "installs .NET"),
         .read("Tests/Fuzz/run csv 60", since: fuzzing),
         .read("Tests/Fuzz/run all 60", since: fuzzing),

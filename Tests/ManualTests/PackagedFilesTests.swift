@@ -31,7 +31,7 @@ import Testing
         let findings = try succeed(Self.analyze, ["verify", "--man=no"] + units)
         #expect(findings.isEmpty, "\(findings)")
         // Tenths: a unit that loses a part of its sandbox has more.
-        for unit in units where unit.hasSuffix("d.service") || unit.hasSuffix("http.service") {
+        for unit in units where ["d", "http", "stewards"].contains(where: { unit.hasSuffix($0 + ".service") }) {
             try succeed(Self.analyze, ["security", "--offline=true", "--no-pager", "--threshold=18", unit])
         }
     }
@@ -67,5 +67,8 @@ import Testing
             try Files.write(whole, to: path + ".whole")
             try succeed(programs + "/" + program, ["--config", path + ".whole", "--check"])
         }
+        guard Files.exists(programs + "/kho-http") else { return }
+        try succeed(kho, ["cert", "client"] + gateway.dropLast() + ["dau-moi-http", "--dir", folder.path])
+        try succeed(programs + "/kho-http", ["--config", folder.path + "/kho-stewards.toml.example", "--check"])
     }
 }
