@@ -23,7 +23,7 @@ package enum StewardVerb: String, CaseIterable, Sendable {
     /// A member of a request. The raw value is its name in the document.
     package enum Member: String, Sendable {
         case code, dataset, consumer, consumerAgency, actions, fields, purpose, from, until, recordsADay
-        case reference, reason, urgent, cancel
+        case reference, reason, urgent, cancel, seen
         case condition = "where"
     }
 
@@ -47,15 +47,20 @@ package enum StewardVerb: String, CaseIterable, Sendable {
     /// Whether the verb announces or cancels a pause.
     package var isPause: Bool { self == .pauseAgreement || self == .pauseDataset }
 
-    /// The members that a steward may send beside `code`.
-    package var members: [Member] {
+    /// Whether the verb is the owner's, who may say by `seen` which state of the object it is meant for.
+    package var takesSeen: Bool { self != .propose && self != .withdraw }
+
+    /// The members that a steward may send beside `code`. The node compares `seen`, and keeps it out of the log.
+    package var members: [Member] { loggedMembers(at: .newest) + (takesSeen ? [.seen] : []) }
+
+    private func loggedMembers(at level: Level) -> [Member] {
         switch self {
         case .propose:
             [
                 .dataset, .consumer, .consumerAgency, .actions, .fields, .condition, .purpose, .from, .until,
                 .recordsADay, .reference,
             ]
-        case .approve: [.fields, .condition, .until, .recordsADay, .reason]
+        case .approve: [.fields, .condition, .until, .recordsADay, .reason] + (level.guardsDecisions ? [.actions] : [])
         case .pauseAgreement, .pauseDataset: [.from, .until, .reason, .urgent, .cancel]
         case .withdraw, .refuse, .suspend, .revoke, .review, .confirm: [.reason]
         }
@@ -70,10 +75,18 @@ package enum StewardVerb: String, CaseIterable, Sendable {
         }
     }
 
-    /// All members that a request may have. An administrator who decides for the owner cites its letter in `reference`.
-    package func allowedMembers(forAdministrator: Bool) -> [Member] {
+    /// All members that an entry may have. An administrator who decides for the owner cites its letter in `reference`.
+    package func allowedMembers(forAdministrator: Bool, at level: Level) -> [Member] {
         let code: [Member] = takesCode ? [.code] : []
         let letter: [Member] = forAdministrator && (self == .approve || isPause) ? [.reference] : []
-        return code + members + letter
+        return code + loggedMembers(at: level) + letter
     }
+}
+
+extension Level {
+    /// Whether an approval can narrow the actions, and a verb can be bound to the catalogue that it was tried on.
+    package var guardsDecisions: Bool { self >= .four }
+
+    /// Whether a new dataset keeps the day on which it was entered.
+    package var datesDatasets: Bool { self >= .four }
 }

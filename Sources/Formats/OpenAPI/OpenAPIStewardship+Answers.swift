@@ -8,6 +8,7 @@ extension OpenAPIStewardship {
     private static let truth: Document = ["type": "boolean"]
     private static let time: Document = ["type": "string", "format": "date-time"]
     private static let cursor = described("The parameter `after` for the next page; missing at the end")
+    private static let seen: Document = described("For the owner: a digest of the present state, to send with a verb")
 
     static func described(_ words: String) -> Document { ["type": "string", "description": .string(words)] }
 
@@ -26,7 +27,7 @@ extension OpenAPIStewardship {
             ])
     }
 
-    static var answers: [Document.Member] { datasets + agreements + statistics }
+    static var answers: [Document.Member] { datasets + agreements + previews + statistics }
 
     private static var datasets: [Document.Member] {
         let about: Document = [
@@ -40,10 +41,23 @@ extension OpenAPIStewardship {
             "code": text, "name": text, "owner": text, "ownerName": text, "class": text, "kind": text, "key": text,
             "keySensitivity": text, "fields": list(of: "ListedField"),
         ]
+        let details: Document = ["keyTitle": text, "person": text, "changes": truth, "about": about]
+        let own: Document = [
+            "listed": truth, "reviewed": one("Stamp"), "confirmed": one("Stamp"), "pause": one("Pause"), "seen": seen,
+        ]
+        let agency: Document = [
+            "code": text, "name": text, "principal": text, "time": number, "level": number,
+            "systems": list(of: "AgencySystem"), "datasets": list(of: "AgencyDataset"),
+        ]
         return [
             object("ListedDatasets", ["datasets": list(of: "ListedDataset")], ["after": cursor]),
-            object("ListedDataset", dataset, ["keyTitle": text, "person": text, "about": about]),
-            object("ListedField", ["name": text, "kind": text, "sensitivity": text], ["title": text]),
+            object("ListedDataset", dataset, details),
+            object(
+                "ListedField", ["name": text, "kind": text, "sensitivity": text],
+                ["title": text, "scale": number, "codeList": text]),
+            object("Agency", agency, ["endUser": text, "otherGateway": text, "firstPauseDay": text, "after": cursor]),
+            object("AgencySystem", ["code": text, "name": text], ["steward": truth]),
+            object("AgencyDataset", dataset, .object((details.members ?? []) + (own.members ?? []))),
         ]
     }
 
@@ -57,6 +71,10 @@ extension OpenAPIStewardship {
             "consumer": text, "consumerAgency": text, "where": described("Shown to the owner alone"), "from": time,
             "until": time, "recordsADay": number, "reference": text, "paused": truth, "proposed": one("Stamp"),
             "decided": one("Stamp"), "suspended": one("Stamp"), "pause": one("Pause"), "datasetPause": one("Pause"),
+            "ownerName": text, "consumerAgencyName": text, "consumerName": text, "datasetName": text,
+            "key": described("The key's name. Every reading action gives the keys"), "keyTitle": text,
+            "keySensitivity": text, "fieldDetails": list(of: "ListedField"), "someRecords": truth, "refused": truth,
+            "seen": seen,
         ]
         let stamp: Document = [
             "act": text, "at": time, "by": described("AGENCY/SYSTEM"), "as": described("steward or administrator"),
@@ -69,6 +87,26 @@ extension OpenAPIStewardship {
             object(
                 "Decision", decision,
                 ["state": state, "warnings": texts, "index": number, "agreement": one("Agreement")]),
+        ]
+    }
+
+    private static var previews: [Document.Member] {
+        let details: Document = [
+            "state": text, "warnings": texts, "seen": seen, "agreement": one("Agreement"),
+            "dataset": one("AgencyDataset"), "systems": list(of: "SystemRecords"),
+            "otherGrants": list(of: "OtherGrant"),
+            "selfOpening": list(of: "SelfOpening"),
+        ]
+        let system: Document = ["code": text, "name": text, "records": described("all, some, none or unknown")]
+        let source: Document = [
+            "class": text, "agreement": text, "consumer": text, "consumerAgency": text, "where": text, "from": time,
+            "until": time, "recordsADay": number, "inForce": truth,
+        ]
+        return [
+            object("Preview", ["kind": text, "code": text, "effect": text, "level": number], details),
+            object("SystemRecords", system, ["filter": described("Selects these records for their owner")]),
+            object("OtherGrant", ["actions": texts, "fields": texts], source),
+            object("SelfOpening", ["opens": text, "writes": texts, "fields": texts]),
         ]
     }
 
@@ -87,7 +125,9 @@ extension OpenAPIStewardship {
         ]
         return [
             object("Duties", ["time": number, "index": number, "rules": truth, "duties": list(of: "Duty")]),
-            object("Duty", duty, details), object("Usage", ["month": text, "usage": list(of: "UsageSum")]),
+            object("Duty", duty, details),
+            object("Usage", ["month": text, "usage": list(of: "UsageSum")], ["agencies": list(of: "AgencyName")]),
+            object("AgencyName", ["code": text, "name": text]),
             object("UsageSum", sum),
         ]
     }

@@ -34,13 +34,16 @@ struct OpenAPIStewardship {
         return paths + [
             .init("/due", ["get": Self.get("getDue", "What the steward's agency has to do", [within], "Duties")]),
             .init("/usage", ["get": Self.get("getUsage", "Who has read the agency's datasets", [month], "Usage")]),
+            .init(
+                "/agency", ["get": Self.get("getAgency", "The steward's agency and its datasets", [after], "Agency")]),
+            .init("/preview", ["post": Self.preview]),
         ]
     }
 
     var schemas: [Document.Member] {
         // One verb for each distinct body.
-        let verbs: [StewardVerb] = [.propose, .approve, .pauseAgreement, .refuse, .withdraw]
-        return verbs.map(body) + Self.answers
+        let verbs: [StewardVerb] = [.propose, .approve, .pauseAgreement, .refuse, .suspend, .withdraw]
+        return verbs.map(body) + [Self.previewRequest] + Self.answers
     }
 
     /// The verbs below an object's URL, with the pause last.
@@ -53,7 +56,7 @@ struct OpenAPIStewardship {
     private static func labels(of verb: StewardVerb) -> (summary: String, body: String) {
         switch verb {
         case .propose: ("Ask the owner of a listed dataset for access", "Proposal")
-        case .withdraw: ("Take back a proposal that has no answer yet", "Reason")
+        case .withdraw: ("Take back a proposal that has no answer yet", "Withdrawal")
         case .approve: ("Put an agreement into force; the members can only narrow it", "Approval")
         case .refuse: ("Refuse a proposal", "Refusal")
         case .suspend: ("Suspend an agreement until it is approved again", "Reason")
@@ -82,7 +85,27 @@ struct OpenAPIStewardship {
             body: ["application/json": ["schema": Part.reference(body)]])
     }
 
+    private static var preview: Document {
+        Part.operation(
+            "preview", "What a verb would do; changes nothing", [],
+            Part.answer("What would become of it", "application/json", Part.reference("Preview")),
+            body: ["application/json": ["schema": Part.reference("PreviewRequest")]])
+    }
+
     // MARK: Bodies
+
+    private static var previewRequest: Document.Member {
+        let verb: Document = ["type": "string", "enum": .array(StewardVerb.allCases.map { .string($0.rawValue) })]
+        let body: Document = [
+            "type": "object", "additionalProperties": true, "description": "The verb's body, and the object's `code`",
+        ]
+        return .init(
+            "PreviewRequest",
+            [
+                "type": "object", "additionalProperties": false, "required": ["verb", "body"],
+                "properties": ["verb": verb, "body": body],
+            ])
+    }
 
     private func body(of verb: StewardVerb) -> Document.Member {
         func property(_ member: StewardVerb.Member) -> Document.Member {
@@ -108,6 +131,7 @@ struct OpenAPIStewardship {
         case .recordsADay: ["type": "integer", "format": "int64", "minimum": 1, "maximum": .int(Int64(UInt32.max))]
         case .reference: described("The number of a letter")
         case .reason: ["type": "string", "minLength": 1, "maxLength": .int(Int64(Limits.reasonBytes))]
+        case .seen: described("For the owner: the `seen` that it has read. Refused if the object has changed since")
         case .urgent: ["type": "boolean", "description": "Without notice; at once, if `from` is left out"]
         case .cancel: ["type": "boolean", "description": "Instead of the others: ends the pause"]
         }

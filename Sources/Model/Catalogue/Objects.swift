@@ -110,6 +110,10 @@ package struct Dataset: Equatable, Sendable {
     package var schema: Schema
     /// The number that the next new field gets.
     package var nextField: UInt16
+    /// `entered` as its number, or 0. It fits the padding here, so copying a dataset costs no more.
+    var enteredDay: Int32 = 0
+    /// The day on which it came into the catalogue; nil if that was below `Level.datesDatasets`.
+    package var entered: LocalDay? { enteredDay == 0 ? nil : LocalDay(rawValue: enteredDay) }
     /// What its owner tells people; apart, since datasets are copied on the way of each write. Where it is there, the time
     /// of the last change is kept with the records' figures.
     package var told: Told?

@@ -56,3 +56,31 @@ package struct AgreementQuery: AdminObject {
         coder.optional("after", &after)
     }
 }
+
+/// The request of the steward method `agency`.
+package struct AgencyQuery: AdminObject {
+    /// `next` of the previous page.
+    package var after: String?
+
+    package init() {}
+    package init(after: String?) { self.after = after }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) { coder.optional("after", &after) }
+}
+
+/// The request of the steward method `preview`.
+package struct PreviewRequest: AdminObject {
+    package var verb: StewardVerb = .approve
+    /// What the verb itself would be sent.
+    package var body: Document = .null
+
+    package init() {}
+    package init(verb: StewardVerb, body: Document) { (self.verb, self.body) = (verb, body) }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("verb", &verb)
+        coder.required("body", &body)
+    }
+}
+
+extension StewardVerb: AdminValue {}

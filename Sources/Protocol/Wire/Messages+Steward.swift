@@ -3,12 +3,12 @@ import Core
 /// The methods of STEWARD, by their names on the wire. The administration port carries the same ones in
 /// `StewardshipRequest`. The table is repeated in docs/reference/protocol.md, and a test compares the two.
 package enum StewardMethod: RawRepresentable, CaseIterable, Hashable, Sendable {
-    case catalogue, agreements, due, usage, annex, sharing, published, erasure
+    case catalogue, agreements, due, usage, annex, sharing, published, erasure, agency, preview
     case change(StewardVerb)
 
     /// The reading methods, then the verbs.
     package static let allCases: [StewardMethod] =
-        [.catalogue, .agreements, .due, .usage, .annex, .sharing, .published, .erasure]
+        [.catalogue, .agreements, .due, .usage, .annex, .sharing, .published, .erasure, .agency, .preview]
         + StewardVerb.allCases.map(change)
 
     /// The method of this name; nil for an unknown one.
@@ -28,6 +28,8 @@ package enum StewardMethod: RawRepresentable, CaseIterable, Hashable, Sendable {
         case .sharing: "sharing"
         case .published: "published"
         case .erasure: "erasure"
+        case .agency: "agency"
+        case .preview: "preview"
         case .change(let verb): verb.rawValue
         }
     }
@@ -43,6 +45,13 @@ package enum StewardMethod: RawRepresentable, CaseIterable, Hashable, Sendable {
         var (kind, code) = (verb.subject.rawValue, answer["code"] ?? request["code"])
         if verb == .propose, answer["code"] == nil { (kind, code) = ("dataset", request["dataset"]) }
         return code?.string.map { kind + " " + $0.shortened(toBytes: Limits.nameBytes) } ?? ""
+    }
+}
+
+extension WireError {
+    /// The refusal of a verb whose `seen` is not that of its object any longer.
+    package static var changedSinceSeen: WireError {
+        WireError(.refused, path: "seen", detail: "it has changed since you saw it; look at it again, and decide anew")
     }
 }
 

@@ -10,6 +10,8 @@ package struct StewardCaller: Sendable {
     package let bearer: Bearer?
     /// The person who acts; empty if the request names none.
     package let endUser: String
+    /// Whether the token names `endUser`, so that its issuer vouches for the name.
+    package var isEndUserSigned: Bool = false
     let isOnAdministrationPort: Bool
 
     /// A caller on the client port.
@@ -30,6 +32,18 @@ package enum Asker: Equatable, Sendable {
     /// Any other active principal.
     case system
     case anonymous
+
+    /// Whether the asker decides on the dataset. Administrators see what owners see.
+    func acts(forOwnerOf dataset: Dataset) -> Bool { self == .administrator || self == .steward(of: dataset.owner) }
+
+    /// The stamp as the asker sees it: an agency sees the names of its own staff alone.
+    func shown(_ stamp: Stamp, in catalogue: Catalogue) -> Stamp {
+        guard case .steward(let agency) = self else { return stamp }
+        var stamp: Stamp = stamp
+        let own: String = (catalogue.agency(agency)?.code ?? "") + "/"
+        if !stamp.principal.utf8.starts(with: own.utf8) { stamp.endUser = nil }
+        return stamp
+    }
 
     /// Throws `UNAUTHENTICATED` if the principal is not active, or its token stands for it no longer.
     init(_ caller: StewardCaller, in catalogue: Catalogue, at time: LogTime) throws(StewardError) {

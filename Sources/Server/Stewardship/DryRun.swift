@@ -5,6 +5,12 @@ import Wire
 
 /// What a command would do, found on a copy of the catalogue.
 struct DryRun: Sendable {
+    /// The command for the log: without `seen`, and in its place bound to the catalogue, if the level allows that.
+    let command: StewardCommand
+    /// The catalogue after the command.
+    let outcome: Catalogue
+    /// The object's digest before the command; nil unless the asker acts for its owner.
+    let seen: String?
     let answer: Document
     let isUnchanged: Bool
     /// What it makes of its object, for the audit line.
@@ -12,20 +18,52 @@ struct DryRun: Sendable {
     /// The agency whose turn the change takes; nil if it needs none.
     let throttled: AgencyID?
 
-    /// Throws what the state machine would answer.
+    /// Throws what the state machine would answer, or that the object is not as the request has `seen` it.
     init(
-        _ command: StewardCommand, by principal: PrincipalID, as asker: Asker, in catalogue: Catalogue,
+        _ request: StewardCommand, by principal: PrincipalID, as asker: Asker, in catalogue: Catalogue,
         after state: AppliedState
     ) throws(StewardError) {
         guard asker != .system, asker != .anonymous else { throw .denied }
+        let (command, expected) = try Self.split(request, in: catalogue)
+        let object: OwnedObject? = OwnedObject(of: command, for: asker, in: catalogue)
+        let seen: String? = object?.digest(in: catalogue)
+        let isStale: Bool = expected != nil && seen != nil && expected != seen
         var copy = catalogue
         let result: StewardCommandResult
         do throws(StewardCommandError) {
             result = try copy.perform(command, by: principal, at: state.position.index.next, time: state.time)
-        } catch { throw StewardError(Rejection(of: error)) }
+        } catch { throw isStale ? StewardError.refused(.changedSinceSeen) : StewardError(Rejection(of: error)) }
+        if isStale {
+            // A request that is sent twice finds its own work.
+            guard result.isUnchanged, let stamp = object?.stamp(of: command.verb),
+                stamp.principal == catalogue.path(of: principal), (stamp.endUser ?? "") == command.endUser
+            else { throw .refused(.changedSinceSeen) }
+        }
+        (self.command, self.seen, outcome) = (command, seen, copy)
         (answer, isUnchanged) = (result.answer, result.isUnchanged)
         terms = result.results.compactMap(copy.auditTerms)
         if case .steward(let agency) = asker, !command.takesAway { throttled = agency } else { throttled = nil }
+    }
+
+    /// Separates the command for the log from `seen`.
+    private static func split(
+        _ request: StewardCommand, in catalogue: Catalogue
+    ) throws(StewardError) -> (command: StewardCommand, seen: String?) {
+        // The state machine of level 3 can only call it an unknown member.
+        if request.verb == .approve, request.document["actions"] != nil, !catalogue.level.guardsDecisions {
+            let detail: String = "this needs level \(Level.four); kho cluster upgrade raises the level"
+            throw .refused(WireError(.refused, path: "actions", detail: detail))
+        }
+        var members: [Document.Member] = request.document.members ?? []
+        guard request.verb.takesSeen, let index = members.firstIndex(where: { $0.name == "seen" }) else {
+            return (request, nil)
+        }
+        let seen: Document = members.remove(at: index).value
+        guard seen == .null || seen.string != nil else { throw .invalid("seen", "expected a text") }
+        var command: StewardCommand = request
+        command.document = .object(members)
+        if seen != .null, catalogue.level.guardsDecisions { command.policyIndex = catalogue.policyIndex }
+        return (command, seen.string)
     }
 }
 

@@ -35,16 +35,19 @@ struct ListedDatasets {
     private func ownerName(of dataset: Dataset) -> String { catalogue.agency(dataset.owner)?.name ?? "" }
 
     /// The dataset's entry, without a field's code list, which may be unlisted.
-    private func document(_ dataset: Dataset) -> Document {
+    private func document(_ dataset: Dataset) -> Document { .object(entry(of: dataset, fieldsWith: [])) }
+
+    /// The members of the dataset's entry, with these further members of each field.
+    func entry(of dataset: Dataset, fieldsWith further: [String]) -> [Document.Member] {
         let whole = catalogue.document(of: dataset)
         var members = whole.members(named: ["code", "name", "owner"])
         members.append(.init("ownerName", .string(ownerName(of: dataset))))
         members += whole.members(named: ["class", "kind", "key", "keyTitle"])
         members.append(.init("keySensitivity", .string(dataset.keySensitivity.name)))
-        members += whole.members(named: ["person", "about"])
+        members += whole.members(named: ["person", "changes", "about"])
         let fields = (whole["fields"]?.array ?? []).map { field in
-            Document.object(field.members(named: ["name", "title", "kind", "sensitivity"]))
+            Document.object(field.members(named: ["name", "title", "kind", "sensitivity"] + further))
         }
-        return .object(members + [.init("fields", .array(fields))])
+        return members + [.init("fields", .array(fields))]
     }
 }

@@ -1,6 +1,7 @@
 import AdminWire
 import Catalogue
 import Core
+import Records
 
 /// The method `agreements`: agreements as their two parties and administrators see them.
 struct SeenAgreements {
@@ -33,17 +34,55 @@ struct SeenAgreements {
         let stamps = [
             ("proposed", agreement.proposed), ("decided", agreement.decided), ("suspended", agreement.suspended),
         ]
-        for case (let name, let stamp?) in stamps { members.append(.init(name, shown(stamp).document)) }
+        for case (let name, let stamp?) in stamps {
+            members.append(.init(name, asker.shown(stamp, in: catalogue).document))
+        }
         var pauses = [("pause", agreement.pauses.pending(at: time))]
         // A former consumer hears no news of the dataset.
-        if side == .owner || (agreement.state == .approved && agreement.until.map { time < $0 } != false) {
-            pauses.append(("datasetPause", dataset.pauses.pending(at: time)))
-        }
+        let hearsNews: Bool =
+            side == .owner || (agreement.state == .approved && agreement.until.map { time < $0 } != false)
+        if hearsNews { pauses.append(("datasetPause", dataset.pauses.pending(at: time))) }
         for case (let name, var pause?) in pauses {
-            pause.announced = shown(pause.announced)
+            pause.announced = asker.shown(pause.announced, in: catalogue)
             members.append(.init(name, pause.document))
         }
+        members += names(in: agreement, on: dataset)
+        if hearsNews || dataset.listed { members += content(of: agreement, on: dataset) }
+        if agreement.condition != nil { members.append(.init("someRecords", true)) }
+        if agreement.state == .revoked, agreement.decided?.act == .refuse { members.append(.init("refused", true)) }
+        if side == .owner {
+            members.append(.init("seen", .string(OwnedObject(dataset, agreement).digest(in: catalogue))))
+        }
         return .object(members)
+    }
+
+    /// The names of the parties.
+    private func names(in agreement: Agreement, on dataset: Dataset) -> [Document.Member] {
+        let consumer: Agency? = catalogue.consumerAgency(of: agreement).flatMap { catalogue.agency($0) }
+        var members: [Document.Member] = [
+            .init("ownerName", .string(catalogue.agency(dataset.owner)?.name ?? "")),
+            .init("consumerAgencyName", .string(consumer?.name ?? "")),
+        ]
+        if case .principal(let id) = agreement.consumer {
+            members.append(.init("consumerName", .string(catalogue.principal(id)?.name ?? "")))
+        }
+        return members
+    }
+
+    /// What the agreement gives: the key, which every reading action reveals, and its fields.
+    private func content(of agreement: Agreement, on dataset: Dataset) -> [Document.Member] {
+        var members: [Document.Member] = [
+            .init("datasetName", .string(dataset.name)), .init("key", .string(dataset.keyName)),
+        ]
+        if let title = dataset.keyTitle { members.append(.init("keyTitle", .string(title))) }
+        members.append(.init("keySensitivity", .string(dataset.keySensitivity.name)))
+        let fields: [Document] = dataset.schema.fields.filter { agreement.fields.contains($0.id) }.map { field in
+            [
+                "name": .string(field.name), "title": .string(field.title), "kind": .string(field.kind.name),
+                "sensitivity": .string(field.sensitivity.name),
+            ]
+        }
+        return members + [.init("fieldDetails", .array(fields))]
     }
 
     /// The agreement's standing by the log's time, which a steward cannot learn otherwise.
@@ -75,14 +114,5 @@ struct SeenAgreements {
     private static func isKnownToConsumer(_ agreement: Agreement) -> Bool {
         agreement.state == .approved || agreement.decided?.act == .approve || agreement.answered?.act == .approve
             || agreement.proposed?.isBySteward == true
-    }
-
-    /// The stamp as the asker sees it: an agency sees the names of its own staff alone.
-    private func shown(_ stamp: Stamp) -> Stamp {
-        guard case .steward(let agency) = asker else { return stamp }
-        var stamp = stamp
-        let own = (catalogue.agency(agency)?.code ?? "") + "/"
-        if !stamp.principal.utf8.starts(with: own.utf8) { stamp.endUser = nil }
-        return stamp
     }
 }

@@ -38,7 +38,7 @@ package final class StewardService: Sendable {
         if method == .erasure { return await erasureTerms(body, for: caller) }
         guard case .change(let verb) = method else {
             return await withSnapshot(on: reading, for: caller) { asker, view throws(StewardError) in
-                try StewardQueries.answer(method, body, for: asker, bytesMax: bytesMax, view)
+                try StewardQueries.answer(method, body, from: caller, as: asker, bytesMax: bytesMax, view)
             }
         }
         await enter(caller.principal)
@@ -66,17 +66,7 @@ package final class StewardService: Sendable {
     private func change(_ command: StewardCommand, by caller: StewardCaller, terms: inout [Document])
         async throws(StewardError) -> Document
     {
-        let dryRun = try await withSnapshot(on: changing, for: caller) { asker, view throws(StewardError) in
-            try DryRun(command, by: caller.principal, as: asker, in: view.catalogue, after: view.state)
-        }.get()
-        var answer = dryRun.answer
-        if !dryRun.isUnchanged {
-            if let agency = dryRun.throttled, let wait = throttle.withLock({ $0.take(for: agency, now: clock()) }) {
-                throw .refused(WireError(.throttled, retryAfterMilliseconds: wait))
-            }
-            terms = dryRun.terms
-            answer = try await propose(Command.act(command, actor: caller.principal).by(caller.bearer))
-        }
+        let answer: Document = try await commit(command, by: caller, terms: &terms)
         guard answer["kind"] == "agreement", let code = answer["code"]?.string else { return answer }
         let seen: Result<Document?, StewardError> = await withSnapshot(on: changing, for: caller) { asker, view in
             let seen = SeenAgreements(catalogue: view.catalogue, time: view.state.time, asker: asker)
@@ -87,14 +77,38 @@ package final class StewardService: Sendable {
         return .object((answer.members ?? []) + [.init("agreement", agreement)])
     }
 
-    /// Proposes the command, and returns the outcome's document with the entry's index.
-    private func propose(_ command: Command) async throws(StewardError) -> Document {
+    /// Tries the command on a copy and proposes it, again if another change of the catalogue has come between the two.
+    private func commit(_ command: StewardCommand, by caller: StewardCaller, terms: inout [Document])
+        async throws(StewardError) -> Document
+    {
+        for attempt in 1...Limits.stewardChangeAttempts {
+            let dryRun = try await withSnapshot(on: changing, for: caller) { asker, view throws(StewardError) in
+                try DryRun(command, by: caller.principal, as: asker, in: view.catalogue, after: view.state)
+            }.get()
+            terms = dryRun.terms
+            guard !dryRun.isUnchanged else { return dryRun.answer }
+            // Later attempts use the turn of the first.
+            if let agency = dryRun.throttled, let wait = throttle.withLock({ $0.take(for: agency, now: clock()) }),
+                attempt == 1
+            {
+                throw .refused(WireError(.throttled, retryAfterMilliseconds: wait))
+            }
+            let entry: Command = Command.act(dryRun.command, actor: caller.principal).by(caller.bearer)
+            if let answer = try await propose(entry) { return answer }
+        }
+        throw .refused(WireError(.unavailable, retryAfterMilliseconds: 1_000))
+    }
+
+    /// Proposes the command, and returns the outcome's document with the entry's index. Nil if it was bound to a
+    /// catalogue that has changed since.
+    private func propose(_ command: Command) async throws(StewardError) -> Document? {
         let result = await withCheckedContinuation { continuation in
             replica.propose(command.encoded()) { continuation.resume(returning: $0) }
         }
         switch result {
         case .applied(.catalogueChanged(let answer)?, let position):
             return .object((answer.members ?? []) + [.init("index", .int(Int64(position.index.rawValue)))])
+        case .applied(.rejected(let rejection)?, _) where rejection.path == StewardCommand.overtakenPath: return nil
         case .applied(.rejected(let rejection)?, _): throw StewardError(rejection)
         case .applied, .unknown: throw .refused(WireError(.outcomeUnknown, retryAfterMilliseconds: 200))
         case .refused(.busy): throw .refused(WireError(.throttled, retryAfterMilliseconds: 50))

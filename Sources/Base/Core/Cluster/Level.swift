@@ -47,7 +47,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - A replaced index stays in force until its successor is built (`keepsReplacedIndexes`).
     /// - New indexes have folding 2, and those of folding 1 are replaced (`foldsAllPunctuation`).
     /// - An approval can narrow the actions, and a verb can be bound to the catalogue that it was tried on
-    ///   (`guardsDecisions` of Catalogue).
+    ///   (`guardsDecisions`). A new dataset keeps the day of its entry (`datesDatasets`).
     package static let four = Level(rawValue: 4)
 
     /// The newest level that this build knows.

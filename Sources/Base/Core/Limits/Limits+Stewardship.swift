@@ -24,4 +24,6 @@ extension Limits {
     package static let catalogueWordsBytes = 600
     /// Milliseconds between two changes of an agency's stewards on one node: each makes readers compile their plans.
     package static let stewardChangeMilliseconds: UInt64 = 1_000
+    /// Entries that a node proposes for one change with `seen`, while other changes of the catalogue overtake them.
+    package static let stewardChangeAttempts: Int = 3
 }

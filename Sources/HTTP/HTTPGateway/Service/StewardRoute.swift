@@ -12,6 +12,8 @@ package enum StewardRoute: Equatable, Sendable {
     case datasetVerb(String, StewardVerb)
     case due
     case usage
+    case agency
+    case preview
 
     /// Parses the parts of the path after `v1`; nil for an unknown URL.
     init?(_ parts: [String]) {
@@ -20,6 +22,8 @@ package enum StewardRoute: Equatable, Sendable {
         case ("catalogue", 1): self = .catalogue
         case ("due", 1): self = .due
         case ("usage", 1): self = .usage
+        case ("agency", 1): self = .agency
+        case ("preview", 1): self = .preview
         case ("agreements", 1): self = .agreements
         case ("agreements", 2): self = .agreement(parts[1])
         case ("agreements", 3):
@@ -34,9 +38,9 @@ package enum StewardRoute: Equatable, Sendable {
 
     var methods: [HTTPMethod] {
         switch self {
-        case .catalogue, .agreement, .due, .usage: [.GET]
+        case .catalogue, .agreement, .due, .usage, .agency: [.GET]
         case .agreements: [.GET, .POST]
-        case .agreementVerb, .datasetVerb: [.POST]
+        case .agreementVerb, .datasetVerb, .preview: [.POST]
         }
     }
 

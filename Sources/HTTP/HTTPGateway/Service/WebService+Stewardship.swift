@@ -8,7 +8,7 @@ import Records
 
 // The node judges rights and documents. Its answers are passed on, so members that a newer node adds arrive too.
 extension WebService {
-    /// `/v1/catalogue`, `/v1/agreements` and what is below it, the verbs of a dataset, `/v1/due` and `/v1/usage`.
+    /// Answers the URLs of `StewardRoute`.
     func stewardship(
         _ route: StewardRoute, _ method: HTTPMethod, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> WebResponse {
@@ -32,6 +32,10 @@ extension WebService {
             answer = agreement
         case .agreementVerb(let code, let verb), .datasetVerb(let code, let verb):
             answer = try await change(verb, code: code, request, caller)
+        case .agency:
+            let query = AgencyQuery(after: try request.parameters(["after"])["after"])
+            answer = Self.page(try await caller.steward(.agency, query.document))
+        case .preview: answer = try await preview(request, caller)
         case .due:
             var query: [Document.Member] = []
             if let within = try request.parameters(["within"])["within"] {
@@ -61,6 +65,20 @@ extension WebService {
             if let value = body[name] { members.append(.init(name, Self.plain(value))) }
         }
         return try await caller.steward(.change(verb), .object(members), endUser: try request.context().endUser)
+    }
+
+    /// Asks what a verb would do with `body`, which also has the object's `code`.
+    private func preview(_ request: WebRequest, _ caller: Caller) async throws(Problem) -> Document {
+        _ = try request.parameters([])
+        let given = try JSONBody(request, known: ["verb", "body"])
+        guard let verb = StewardVerb(rawValue: try given.text("verb") ?? "") else {
+            let names: String = StewardVerb.allCases.map(\.rawValue).joined(separator: ", ")
+            throw .invalid("verb must be one of \(names)")
+        }
+        guard let members = given["body"]?.withoutNulls.members else { throw .invalid("body must be a JSON object") }
+        try JSONBody.check(members, (verb.takesCode ? ["code"] : []) + verb.members.map(\.rawValue), "body")
+        let preview = PreviewRequest(verb: verb, body: .object(members.map { .init($0.name, Self.plain($0.value)) }))
+        return try await caller.steward(.preview, preview.document, endUser: try request.context().endUser)
     }
 
     /// A value as the catalogue takes it: a whole number as such, a text in normalisation form C.

@@ -137,7 +137,7 @@ extension Catalogue {
         switch (change.verb, change.kind) {
         case (.apply, .agency): result = try applyAgency(change.document)
         case (.apply, .principal): result = try applyPrincipal(change.document)
-        case (.apply, .dataset): result = try applyDataset(change.document)
+        case (.apply, .dataset): result = try applyDataset(change.document, at: time)
         case (.apply, .agreement): result = try applyAgreement(change.document, acting)
         case (.apply, .issuer): result = try applyIssuer(change.document, at: time)
         case (.apply, .revocation): result = try applyRevocation(change.document)

@@ -8,7 +8,7 @@ extension Catalogue {
 
     /// A field keeps its number by the name that it was renamed from, if there is a field of that name, or by its name.
     /// A field left out is deleted; its number is never used again, so that no right to it comes back with a new field.
-    mutating func applyDataset(_ document: Document) throws(CatalogueError) -> CatalogueResult {
+    mutating func applyDataset(_ document: Document, at time: LogTime) throws(CatalogueError) -> CatalogueResult {
         var members = ["code", "name", "owner", "class", "kind", "key", "fields"]
         if level.keepsWithdrawals { members.append("removed") }
         if level.knowsKeyTitles { members.append("keyTitle") }
@@ -86,6 +86,7 @@ extension Catalogue {
             dataset.indexes = try IndexSuccession.indexes(of: dataset, replacing: old)
         }
         dataset.kept = old?.kept
+        dataset.enteredDay = old?.enteredDay ?? (level.datesDatasets ? max(0, LocalDay(at: time.milliseconds).rawValue) : 0)
         dataset.listed = try reader.bool("listed", default: false)
         guard !dataset.listed || dataset.about != nil else {
             throw CatalogueError(path: "listed", message: "a listed dataset needs about; describe it there, or write listed: false")

@@ -132,7 +132,7 @@ extension Dataset: CatalogueObject {
 
     /// The tagged members in which format 4 ends.
     private enum Tag: UInt8 {
-        case keyTitle = 1, person, changes, indexes, listed, source, reviewed, confirmed, pauses, successors
+        case keyTitle = 1, person, changes, indexes, listed, source, reviewed, confirmed, pauses, successors, entered
     }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
@@ -155,6 +155,7 @@ extension Dataset: CatalogueObject {
         if let confirmed { members.append((.confirmed, confirmed.encoded())) }
         if pauses != Pauses() { members.append((.pauses, pauses.encoded())) }
         if indexes.contains(where: \.isReplaced) { members.append((.successors, IndexSuccession.encoded(indexes))) }
+        if enteredDay != 0 { members.append((.entered, UInt32(enteredDay).bigEndianBytes)) }
         return members
     }
 
@@ -195,6 +196,11 @@ extension Dataset: CatalogueObject {
             case .confirmed: confirmed = try Stamp(decoding: value)
             case .pauses: pauses = try Pauses(decoding: value)
             case .successors: try IndexSuccession.decode(value, into: &indexes)
+            case .entered:
+                guard let day = UInt32(bigEndianBytes: value).flatMap({ Int32(exactly: $0) }), day > 0 else {
+                    throw .invalid(at: reader.position, "the day of entry is a positive number of 4 bytes")
+                }
+                enteredDay = day
             }
         }
         guard listedIndexes.count <= Limits.indexesPerDataset else {

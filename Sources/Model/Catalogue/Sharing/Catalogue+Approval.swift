@@ -48,6 +48,7 @@ extension Catalogue {
         {
             new.fields = fields
         }
+        if let actions = try Self.actions(reader, among: old.actions) { new.actions = actions }
         if let further = try condition(reader, on: dataset) {
             try expectFulfillable(further, dataset.schema)
             let both = old.condition?.and(further) ?? further
@@ -73,6 +74,29 @@ extension Catalogue {
             new.recordsADay = UInt32(limit)
         }
         return new
+    }
+
+    /// The member `actions`, all of which the agreement must have.
+    private static func actions(_ reader: DocumentReader, among granted: Actions) throws(CatalogueError) -> Actions? {
+        guard let names = try reader.array("actions") else { return nil }
+        guard !names.isEmpty else {
+            throw CatalogueError(path: "actions", message: "an agreement has at least one action")
+        }
+        let known: [(String, Actions)] = Actions.names.filter { granted.contains($0.1) }
+        var actions: Actions = []
+        for (index, name) in names.enumerated() {
+            guard let action = known.first(where: { $0.0.utf8.elementsEqual((name.string ?? "").utf8) }) else {
+                let list: String = known.map(\.0).joined(separator: ", ")
+                throw CatalogueError(
+                    path: "actions[\(index)]",
+                    message: "an approval cannot add an action to the agreement, which has \(list)")
+            }
+            actions.insert(action.1)
+        }
+        guard actions.contains(.scan) || !actions.contains(.watch) else {
+            throw CatalogueError(path: "actions", message: "watch needs scan; grant both, or leave out watch")
+        }
+        return actions
     }
 
     /// The member `fields`, all of which the agreement must have.

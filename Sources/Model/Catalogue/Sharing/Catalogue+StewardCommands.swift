@@ -37,7 +37,8 @@ extension Catalogue {
         -> CatalogueResult?
     {
         try expectAcceptable(command)
-        let allowed: [String] = command.verb.allowedMembers(forAdministrator: !actor.isSteward).map(\.rawValue)
+        let allowed: [String] = command.verb.allowedMembers(forAdministrator: !actor.isSteward, at: level).map(
+            \.rawValue)
         let reader = try DocumentReader(command.document, level: level, allowed: allowed)
         switch command.verb {
         case .propose: return try propose(reader, actor)
@@ -78,6 +79,9 @@ extension Catalogue {
         guard level.knowsStewardship else {
             throw CatalogueError(
                 path: "", message: "this needs level \(Level.three); kho cluster upgrade raises the level")
+        }
+        if let expected = command.policyIndex, expected != policyIndex || !level.guardsDecisions {
+            throw CatalogueError(path: StewardCommand.overtakenPath, message: "the catalogue has changed meanwhile")
         }
         guard command.document.encoded().count <= Limits.actBytes else {
             throw CatalogueError(path: "", message: "a request has at most \(Limits.actBytes) bytes")

@@ -8,6 +8,11 @@ package struct StewardCommand: Equatable, Sendable {
     package var document: Document
     /// The person at the caller's system, or empty. At most `Limits.disclosureTextBytes`.
     package var endUser: String
+    /// The only catalogue in which the command takes effect; nil for any. It needs `Level.guardsDecisions`.
+    package var policyIndex: LogIndex?
+
+    /// The path of the refusal under another `policyIndex`.
+    package static let overtakenPath: String = "policyIndex"
 
     package init(verb: StewardVerb, document: Document, endUser: String = "") {
         (self.verb, self.document, self.endUser) = (verb, document, endUser)
@@ -20,20 +25,23 @@ package struct StewardCommand: Equatable, Sendable {
     /// Whether the command is accepted even when disk space is low.
     package var isUrgent: Bool { takesAway || (verb.isPause && document["urgent"] == .bool(true)) }
 
-    // Layout: format u8 (1), verb string16, end user string16, document.
+    // Layout: format u8 (1), verb string16, end user string16, document. Format 2 adds: policy index u64.
 
     package func encode(into out: inout ByteWriter) {
-        out.write(UInt8(1))
+        out.write(UInt8(policyIndex == nil ? 1 : 2))
         out.write16(verb.rawValue)
         out.write16(endUser)
         document.encode(into: &out)
+        if let policyIndex { out.write(policyIndex.rawValue) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
-        try reader.expectFormat()
+        let format: UInt8 = try reader.readUInt8()
+        guard format == 1 || format == 2 else { throw .invalid(at: reader.position - 1, "unknown format of an object") }
         verb = try reader.readName()
         endUser = try reader.readString16()
         document = try Document(from: &reader)
+        if format == 2 { policyIndex = LogIndex(try reader.readUInt64()) }
     }
 }
 

@@ -13,6 +13,8 @@ package enum ErrorCause: Equatable, Sendable {
     case changeNotAudited
     /// A key breaks the rule for keys.
     case invalidKey
+    /// A steward's verb was meant for an earlier state of its agreement or dataset.
+    case changedSinceSeen
 
     /// The cause of a node's error; nil if its number says all that is known.
     package init?(code: ErrorCode?, detail: String) {
@@ -24,6 +26,7 @@ package enum ErrorCause: Equatable, Sendable {
         case .unavailable? where detail.contains("disclosure log"): self = .disclosureLogUnwritable
         case .internal? where detail.hasPrefix("the change was made"): self = .changeNotAudited
         case .invalidRequest? where detail.hasPrefix("a key is "): self = .invalidKey
+        case .refused? where detail == WireError.changedSinceSeen.detail: self = .changedSinceSeen
         default: return nil
         }
     }

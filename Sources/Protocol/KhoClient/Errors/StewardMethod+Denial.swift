@@ -6,7 +6,7 @@ extension StewardMethod {
         switch self {
         case .catalogue, .published: "only a registered system may search the catalogue"
         case .annex, .sharing: "only an administrator may ask for this report"
-        case .agreements, .due, .usage: "only a steward may ask this, and only about its own agency"
+        case .agreements, .due, .usage, .agency, .preview: "only a steward may ask this, and only about its own agency"
         case .erasure: WireError.onlyOwnerErases.detail
         case .change(.propose):
             "no such dataset is listed, or you are not a steward of the agency that is to get the access"

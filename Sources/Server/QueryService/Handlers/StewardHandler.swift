@@ -47,8 +47,9 @@ struct StewardHandler: Sendable {
         guard exchange.isAuthenticated(view) else { return false }
         let (identity, party) = (exchange.identity, exchange.party)
         let named: String = identity.signedContext(of: exchange.presentedHandle).endUser
-        let caller = StewardCaller(
+        var caller = StewardCaller(
             client: exchange.principal, bearer: exchange.writer.bearer, endUser: named.isEmpty ? call.endUser : named)
+        caller.isEndUserSigned = !named.isEmpty
         var line = StewardLine(principal: party?.name ?? identity.principalText, method: call.method.rawValue)
         line.gateway = party == nil ? nil : identity.principalText
         (line.endUser, line.remote) = (caller.endUser, identity.remote)

@@ -46,14 +46,16 @@ private struct Deadlines {
     func duties(of dataset: Dataset, changedAt: LogTime?, like blank: Duty) -> [Duty] {
         var duties: [Duty] = []
         if let period = rules.review {
-            let day = dataset.reviewed.map { rules.day(period, after: LocalDay(at: $0.time.milliseconds)) }
+            let last: LocalDay? = dataset.reviewed.map { LocalDay(at: $0.time.milliseconds) } ?? dataset.entered
+            let day = last.map { rules.day(period, after: $0) }
             duties.append(duty(.review, by: day, like: blank))
         }
         if rules.renewalDay(of: dataset, after: today) != nil {
             // A time from before `about` was removed has not moved since.
             let changedAt = dataset.about == nil ? nil : changedAt
             let last = [changedAt, dataset.confirmed?.time].compactMap { $0 }.max()
-            let day = last.flatMap { rules.renewalDay(of: dataset, after: LocalDay(at: $0.milliseconds)) }
+            let since: LocalDay? = last.map { LocalDay(at: $0.milliseconds) } ?? dataset.entered
+            let day = since.flatMap { rules.renewalDay(of: dataset, after: $0) }
             var renewal = duty(.renewal, by: day, like: blank)
             renewal.isChangeUnknown = changedAt == nil
             duties.append(renewal)

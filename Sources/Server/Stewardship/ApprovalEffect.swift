@@ -1,0 +1,120 @@
+import Access
+import Catalogue
+import Core
+import Records
+
+/// What the consumer has after an approval, as the owner is told beforehand.
+struct ApprovalEffect {
+    /// The agreement as approved.
+    let agreement: Agreement
+    let dataset: Dataset
+    /// The catalogue after the approval.
+    let catalogue: Catalogue
+    let time: LogTime
+    /// The attributes that the stored condition names. No others are filled in, or previews would read them all.
+    let knownAttributes: [String]
+
+    /// `systems`, `otherGrants` and `selfOpening`.
+    var members: [Document.Member] {
+        let systems: [Principal] = catalogue.systems(of: agreement.consumer)
+        return [
+            .init("systems", .array(systems.map { records(for: $0) })),
+            .init("otherGrants", .array(classGrants + otherAgreements)),
+            .init("selfOpening", .array(selfOpening(for: systems))),
+        ]
+    }
+
+    /// Which records the agreement gives this system.
+    private func records(for system: Principal) -> Document {
+        func answer(_ records: Document, _ more: [Document.Member] = []) -> Document {
+            let first: Document = [
+                "code": .string(catalogue.path(of: system.id)), "name": .string(system.name), "records": records,
+            ]
+            return .object((first.members ?? []) + more)
+        }
+        guard let condition = agreement.condition else { return answer("all") }
+        let isKnown: Bool = condition.attributes.allSatisfy { name in
+            knownAttributes.contains { $0.utf8.elementsEqual(name.utf8) }
+        }
+        guard isKnown else { return answer("unknown") }
+        let filled: Condition = condition.substituting(
+            system.attributes.map { (name: $0.name, value: Value.string($0.value)) })
+        guard let node = filter(filled.root, toBe: true) else { return answer("none") }
+        let text: String = Condition(node).text { dataset.schema.field($0)?.name ?? "" }
+        return answer("some", [.init("filter", .string(text))])
+    }
+
+    /// The node without missing attributes and deleted fields, which are UNKNOWN and which no filter can name. The
+    /// result has this truth for the same records as the node; nil if the node never has it.
+    private func filter(_ node: Condition.Node, toBe truth: Bool) -> Condition.Node? {
+        func joined(_ nodes: [Condition.Node], isAnd: Bool) -> Condition.Node? {
+            let parts: [Condition.Node] = nodes.compactMap { filter($0, toBe: truth) }
+            if isAnd == truth, parts.count < nodes.count { return nil }
+            guard parts.count > 1 else { return parts.first }
+            return isAnd ? .and(parts) : .or(parts)
+        }
+        switch node {
+        case .and(let nodes): return joined(nodes, isAnd: true)
+        case .or(let nodes): return joined(nodes, isAnd: false)
+        case .not(let inner): return filter(inner, toBe: !truth).map { .not($0) }
+        case .among(let field, let operands) where truth && dataset.schema.mask.contains(field):
+            let literals: [Condition.Operand] = operands.filter { if case .literal = $0 { true } else { false } }
+            return literals.isEmpty ? nil : .among(field, literals)
+        default:
+            let leaf = Condition(node)
+            return leaf.attributes.isEmpty && leaf.fields.isSubset(of: dataset.schema.mask) ? node : nil
+        }
+    }
+
+    /// What the dataset's class gives every registered system.
+    private var classGrants: [Document] {
+        // The owner's plan has it also during a pause.
+        let plan = AccessPlan.compile(for: .anyone(of: dataset.owner), dataset: dataset, in: catalogue, at: time)
+        return plan.grants.filter { $0.source == .datasetClass(dataset.sharing) }.map { grant in
+            let given: Actions = grant.actions.subtracting(dataset.keepsChanges ? [.export] : [.export, .watch])
+            let actions: [Document] = Actions.names.filter { given.contains($0.1) }.map { .string($0.0) }
+            return [
+                "class": .string(dataset.sharing.rawValue), "actions": .array(actions),
+                "fields": names(of: grant.fields.fields),
+            ]
+        }
+    }
+
+    /// The other approved agreements of these systems. One that is paused or begins later counts too: it comes into
+    /// force without another decision.
+    private var otherAgreements: [Document] {
+        guard let agency = catalogue.consumerAgency(of: agreement) else { return [] }
+        let others: [Agreement] = catalogue.agreements.filter { other in
+            guard other.dataset == dataset.id, other.id != agreement.id, other.state == .approved,
+                other.until.map({ time < $0 }) != false, catalogue.consumerAgency(of: other) == agency
+            else { return false }
+            return other.consumer == agreement.consumer
+                || [other.consumer, agreement.consumer].contains(.agency(agency))
+        }
+        return Page.sorted(others, after: nil, code: \.code).map { other in
+            let isPaused: Bool = other.pauses.isInForce(at: time) || dataset.pauses.isInForce(at: time)
+            var members: [Document.Member] = [.init("agreement", .string(other.code))]
+            members += catalogue.document(of: other).members(
+                named: ["consumer", "consumerAgency", "actions", "fields", "where", "from", "until", "recordsADay"])
+            members.append(.init("inForce", .bool(other.isInTerm(at: time) && !isPaused)))
+            return .object(members)
+        }
+    }
+
+    /// The findings of `SelfOpening` that the agreement has a part in.
+    private func selfOpening(for systems: [Principal]) -> [Document] {
+        var findings: [SelfOpening.Finding] = []
+        for finding in systems.flatMap({ SelfOpening.findings(for: $0, dataset: dataset, in: catalogue) })
+        where (finding.writes + [finding.opens]).contains(agreement.code) && !findings.contains(finding) {
+            findings.append(finding)
+        }
+        return findings.map { finding in
+            let writes: [Document] = finding.writes.map { .string($0) }
+            return ["opens": .string(finding.opens), "writes": .array(writes), "fields": names(of: finding.fields)]
+        }
+    }
+
+    private func names(of fields: [FieldID]) -> Document {
+        .array(fields.compactMap { dataset.schema.field($0) }.map { .string($0.name) })
+    }
+}

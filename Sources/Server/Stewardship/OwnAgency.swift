@@ -1,0 +1,74 @@
+import AdminWire
+import Catalogue
+import Core
+
+/// The method `agency`: who asks, and the systems and datasets of that steward's agency.
+struct OwnAgency {
+    let catalogue: Catalogue
+    let time: LogTime
+    let asker: Asker
+
+    /// The agency with one page of its datasets.
+    func page(_ query: AgencyQuery, for caller: StewardCaller, bytesMax: Int) throws(StewardError) -> Document {
+        guard case .steward(let id) = asker, let agency = catalogue.agency(id) else { throw .denied }
+        var members: [Document.Member] = [
+            .init("code", .string(agency.code)), .init("name", .string(agency.name)),
+            .init("principal", .string(catalogue.path(of: caller.principal))), .init("time", .int(time.milliseconds)),
+            .init("level", .int(Int64(catalogue.level.rawValue))),
+        ]
+        if caller.isEndUserSigned { members.append(.init("endUser", .string(caller.endUser))) }
+        if let gateway = caller.bearer.flatMap(otherGateway) {
+            members.append(.init("otherGateway", .string(catalogue.path(of: gateway))))
+        }
+        if let day = catalogue.rules?.firstDayOfPause(announcedAt: time) {
+            members.append(.init("firstPauseDay", .string(day.dateText)))
+        }
+        let systems: [Document] = catalogue.systems(of: .agency(id)).filter(\.active).map {
+            .object(catalogue.document(of: $0).members(named: ["code", "name", "steward"]))
+        }
+        members.append(.init("systems", .array(systems)))
+        let own: [Dataset] = Page.sorted(catalogue.datasets.filter { $0.owner == id }, after: query.after, code: \.code)
+        let bytesLeft: Int = bytesMax - Document.object(members).encoded().count
+        let page = Page.of(own, bytesMax: bytesLeft, code: \.code) { document(of: $0) }
+        return .object(members + (Page.document("datasets", page).members ?? []))
+    }
+
+    /// A dataset as its owner sees it.
+    func document(of dataset: Dataset) -> Document {
+        var members: [Document.Member] = ListedDatasets(catalogue: catalogue)
+            .entry(of: dataset, fieldsWith: ["scale", "codeList"])
+        members.append(.init("listed", .bool(dataset.listed)))
+        for case (let name, let stamp?) in [("reviewed", dataset.reviewed), ("confirmed", dataset.confirmed)] {
+            members.append(.init(name, asker.shown(stamp, in: catalogue).document))
+        }
+        if var pause = dataset.pauses.pending(at: time) {
+            pause.announced = asker.shown(pause.announced, in: catalogue)
+            members.append(.init("pause", pause.document))
+        }
+        return .object(members + [.init("seen", .string(OwnedObject(dataset).digest(in: catalogue)))])
+    }
+
+    /// A gateway through which the token may do more than use the stewards' pages: another one of its issuer, or its
+    /// own, if that also takes tokens that name no person.
+    private func otherGateway(for bearer: Bearer) -> PrincipalID? {
+        let gateways: [PrincipalID] = catalogue.issuer(bearer.issuer)?.gateways ?? []
+        if let other = gateways.first(where: { $0 != bearer.gateway && catalogue.principal($0)?.active == true }) {
+            return other
+        }
+        let servesSystems: Bool = catalogue.issuers.contains { issuer in
+            issuer.id != bearer.issuer && issuer.active && issuer.endUserClaim == nil
+                && issuer.gateways.contains(bearer.gateway)
+        }
+        return servesSystems ? bearer.gateway : nil
+    }
+}
+
+extension Catalogue {
+    /// The systems that an agreement with this consumer is for, active or not, in the order of their codes.
+    func systems(of consumer: Agreement.Consumer) -> [Principal] {
+        let found: [Principal] = principals.filter { system in
+            system.role == .consumer && (consumer == .principal(system.id) || consumer == .agency(system.agency))
+        }
+        return Page.sorted(found, after: nil, code: \.code)
+    }
+}
