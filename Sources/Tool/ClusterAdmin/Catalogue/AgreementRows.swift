@@ -14,6 +14,7 @@ package enum AgreementRows {
     /// Why an agreement is not in force, where its state does not say that; nil otherwise.
     static let term: @Sendable (Document) -> String? = { agreement in
         if (agreement["meta"] ?? agreement)["decided"]?["act"] == "withdraw" { return "withdrawn" }
+        if (agreement["meta"] ?? agreement)["decided"]?["act"] == "refuse" { return "refused" }
         guard let state = agreement["state"]?.string, ["proposed", "approved", "suspended"].contains(state) else {
             return nil
         }

@@ -71,9 +71,11 @@ package struct Grants {
         let limit = agreement["recordsADay"]?.int.map {
             Message("at most \(HumanText.grouped($0)) records with personal data a day")
         }
+        let key: Message? =
+            ApprovalNotes.reads(agreement) ? text("key").map { Message("the key \($0) is always given") } : nil
         return [
             "agreement \(code) grants \(consumer) access to dataset \(dataset):",
             "granted actions: \(list("actions"))", "granted fields: \(list("fields"))", records, term,
-        ] + [limit].compactMap { $0 }
+        ] + [limit, key].compactMap { $0 }
     }
 }

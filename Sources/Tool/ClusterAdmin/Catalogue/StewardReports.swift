@@ -15,10 +15,15 @@ package enum StewardReports {
             ])
     }
 
-    /// The fields of a listed dataset, as a table.
+    /// The key and the fields of a listed dataset, as a table.
     package static func fields(of dataset: Document) -> Report {
-        Report(
-            schema: "kho.catalogue/1", body: dataset, rows: "fields",
+        let key: Document = [
+            "name": dataset["key"] ?? .null, "kind": .string(Localization.current.text("key, always given")),
+            "sensitivity": dataset["keySensitivity"] ?? .null, "title": dataset["keyTitle"] ?? .null,
+        ]
+        let rows: [Document] = [key] + (dataset["fields"]?.array ?? [])
+        return Report(
+            schema: "kho.catalogue/1", body: ["fields": .array(rows)], rows: "fields",
             columns: [
                 .init("FIELD", "name"), .init("KIND", "kind"), .init("SENSITIVITY", "sensitivity"),
                 .init("TITLE", "title"),

@@ -18,10 +18,15 @@ struct StewardshipLines {
         func text(_ name: String) -> String? { object[name]?.string }
         func list(_ name: String) -> String? { object[name]?.array?.compactMap(\.string).joined(separator: ", ") }
         let state = AgreementRows.term(object) ?? text("state")
+        let consumer: String? = text("consumer") ?? text("consumerAgency").map { $0 + "/*" }
+        let hidden: String? =
+            object["someRecords"] == true ? localization.text("only some records; the owner knows which") : nil
         let terms: [(label: String, text: String?)] = [
-            ("code", text("code")), ("dataset", text("dataset")), ("owner", text("owner")),
-            ("consumer", text("consumer") ?? text("consumerAgency").map { $0 + "/*" }), ("actions", list("actions")),
-            ("fields", list("fields")), ("condition", text("where")), ("purpose", text("purpose")),
+            ("code", text("code")), ("dataset", Self.named(text("dataset"), [text("datasetName")])),
+            ("owner", Self.named(text("owner"), [text("ownerName")])),
+            ("consumer", Self.named(consumer, [text("consumerAgencyName")])), ("actions", list("actions")),
+            ("key", key), ("fields", fields ?? list("fields")), ("condition", text("where") ?? hidden),
+            ("purpose", text("purpose")),
             ("reference", text("reference")), ("valid from", text("from").map(localization.start)),
             ("valid until", text("until").map(localization.end)),
             ("records a day", object["recordsADay"]?.int.map { localization.number(HumanText.grouped($0)) }),
@@ -29,6 +34,27 @@ struct StewardshipLines {
             ("in force", object["inForce"].map { $0 == true ? localization.yes : localization.no }),
         ]
         return terms.compactMap { label, text in text.map { (label, $0) } } + history
+    }
+
+    /// The key with its title and sensitivity; nil if the answer does not name it.
+    private var key: String? {
+        let details: [String?] = [object["keyTitle"]?.string, object["keySensitivity"]?.string]
+        guard let key = Self.named(object["key"]?.string, details) else { return nil }
+        return ApprovalNotes.reads(object) ? localization.text("\(key), always given") : key
+    }
+
+    /// The fields with their titles and sensitivities; nil if the answer has only their names.
+    private var fields: String? {
+        object["fieldDetails"]?.array?.compactMap { (field: Document) -> String? in
+            Self.named(field["name"]?.string, [field["title"]?.string, field["sensitivity"]?.string])
+        }.joined(separator: ", ")
+    }
+
+    /// A code, and in brackets those details that say more than it.
+    private static func named(_ code: String?, _ details: [String?]) -> String? {
+        guard let code else { return nil }
+        let said: [String] = details.compactMap { $0 }.filter { !$0.isEmpty && !(code + "/").hasPrefix($0 + "/") }
+        return said.isEmpty ? code : "\(code) (\(said.joined(separator: ", ")))"
     }
 
     /// The stamps, oldest first, and then each pause with the stamp of its announcement.

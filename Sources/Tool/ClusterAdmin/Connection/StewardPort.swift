@@ -48,6 +48,19 @@ package struct StewardPort: Sendable {
         }
     }
 
+    /// Uses a verb, or in a dry run asks what it would do. That answer has `dryRun: true`.
+    package func use(
+        _ verb: StewardVerb, _ body: Document, isDryRun: Bool, target: Message? = nil,
+        told: (WireError) -> CommandError? = { _ in nil }
+    ) async throws(CommandError) -> Document {
+        guard isDryRun else { return try await call(.change(verb), body, target: target, told: told) }
+        let request = PreviewRequest(verb: verb, body: body)
+        let answer: Document = try await call(.preview, request.document, target: target) { error in
+            error.code == .denied && isConsumer ? Self.denied(.change(verb), target: target) : told(error)
+        }
+        return .object((answer.members ?? []) + [.init("dryRun", true)])
+    }
+
     /// Calls a method and decodes its answer.
     package func call<Answer: AdminValue>(
         _ method: StewardMethod, _ body: Document = .null, as type: Answer.Type, target: Message? = nil,

@@ -44,13 +44,14 @@ extension DatasetCommand {
     /// The datasets that a verb is about.
     struct Subjects: ParsableArguments {
         @Argument(help: ArgumentHelp("Dataset codes.", valueName: "code")) var codes: [String]
+        @OptionGroup var preview: PreviewOption
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
         /// Returns the nodes' answers.
         @discardableResult
         func use(_ verb: VerbRequest) async throws(CommandError) -> [Document] {
-            try await verb.use(on: codes, try cluster.stewardPort(), output)
+            try await verb.use(on: codes, isDryRun: preview.dryRun, try cluster.stewardPort(), output)
         }
     }
 }

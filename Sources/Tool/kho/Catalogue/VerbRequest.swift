@@ -14,7 +14,7 @@ struct VerbRequest {
 
     /// The request with this member, if it has a value.
     func with(_ member: StewardVerb.Member, _ value: Document?) -> VerbRequest {
-        invariant(verb.allowedMembers(forAdministrator: true).contains(member), "\(verb) has no member \(member)")
+        invariant(member == .reference || verb.members.contains(member), "\(verb) has no member \(member)")
         var request = self
         if let value { request.members.append(.init(member.rawValue, value)) }
         return request
@@ -34,7 +34,8 @@ struct VerbRequest {
     ///
     /// - Returns: the nodes' answers.
     @discardableResult
-    func use(on codes: [String], _ port: StewardPort, _ output: OutputOptions) async throws(CommandError) -> [Document]
+    func use(on codes: [String], isDryRun: Bool, _ port: StewardPort, _ output: OutputOptions)
+        async throws(CommandError) -> [Document]
     {
         if port.isConsumer, members.contains(where: { $0.name == "reference" }) {
             throw .usage(
@@ -44,7 +45,7 @@ struct VerbRequest {
         return try await Self.each(of: codes, output) { code throws(CommandError) in
             let target: Message = "\(words: verb.subject.rawValue) \(code)"
             let body: Document = .object([.init("code", .string(code))] + members)
-            return try await port.call(.change(verb), body, target: target) {
+            return try await port.use(verb, body, isDryRun: isDryRun, target: target) {
                 CommandError(refusal: $0, of: target)
             }
         }
@@ -56,10 +57,14 @@ struct VerbRequest {
         of subjects: [Subject], _ output: OutputOptions, _ change: (Subject) async throws(CommandError) -> Document
     ) async throws(CommandError) -> [Document] {
         var answers: [Document] = []
-        defer { if !answers.isEmpty { output.print(CatalogueReports.applied(answers)) } }
+        var isDryRun: Bool { answers.first?["dryRun"] == true }
+        defer {
+            if !answers.isEmpty { output.print(CatalogueReports.applied(answers)) }
+            if isDryRun { StandardStreams.note("nothing was changed") }
+        }
         for subject in subjects {
             do throws(CommandError) { answers.append(try await change(subject)) } catch {
-                throw error.after(answers.count, of: subjects.count)
+                throw isDryRun ? error : error.after(answers.count, of: subjects.count)
             }
             for warning in answers.last?["warnings"]?.array ?? [] {
                 StandardStreams.warn(.relayed(warning.string ?? ""))
@@ -77,6 +82,7 @@ extension CommandError {
         let (member, detail) = (error.path.prefix { $0 != "[" }, Message.relayed(error.detail))
         let option = member == "recordsADay" ? "--records-a-day" : "--" + member
         message = member == "code" ? detail : "\(option): \(detail)"
+        if member == "seen" { remedy = "the same command with --dry-run in place of --seen" }
         if member == "where" { remedy = "write a text in single quotes, as in \("--where \"commune = 'tan-yen'\"")" }
     }
 }
@@ -85,6 +91,11 @@ extension CommandError {
 struct ReasonOption: ParsableArguments {
     @Option(help: ArgumentHelp("Why; it is kept with who did it and when.", valueName: "text"))
     var reason: String?
+}
+
+/// `--dry-run`
+struct PreviewOption: ParsableArguments {
+    @Flag(help: "Show what would change; change nothing.") var dryRun: Bool = false
 }
 
 /// `--reference`

@@ -45,6 +45,9 @@ struct AgreementCommand: ParsableCommand {
                     remedy: "kho agreement list")
             }
             one.output.print(CatalogueReports.show(agreement, kind: .agreement))
+            // Only the owner, who decides, gets `seen`.
+            guard agreement["state"] == "proposed", agreement["seen"] != nil else { return }
+            ApprovalNotes.keyWarnings(of: agreement).forEach(StandardStreams.warn)
         }
     }
 
@@ -58,6 +61,7 @@ struct AgreementCommand: ParsableCommand {
                 in force.
                 """)
         @OptionGroup var files: ObjectFileOptions
+        @OptionGroup var preview: PreviewOption
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
@@ -66,7 +70,9 @@ struct AgreementCommand: ParsableCommand {
             for request in requests { try Self.check(request) }
             let port = try cluster.stewardPort()
             try await VerbRequest.each(of: requests, output) { request throws(CommandError) in
-                do throws(CommandError) { return try await port.call(.change(.propose), request.document) } catch {
+                do throws(CommandError) {
+                    return try await port.use(.propose, request.document, isDryRun: preview.dryRun)
+                } catch {
                     throw error.at(request.place)
                 }
             }

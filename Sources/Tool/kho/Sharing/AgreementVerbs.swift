@@ -22,11 +22,13 @@ extension AgreementCommand {
         static let configuration = CommandConfiguration(
             abstract: "Put an agreement into force.",
             discussion: """
-                The options can only narrow the agreement, and no verb widens it again: try a condition with kho count \
-                first. What the agreement then grants is printed.
+                The options can only narrow the agreement, and no verb widens it again: try them with --dry-run \
+                first. What the agreement then grants is printed. Every reading action also gives the records' keys.
                 """)
         @Option(help: ArgumentHelp("Grant only these of its fields, comma-separated.", valueName: "fields"))
         var fields: String?
+        @Option(help: ArgumentHelp("Grant only these of its actions, comma-separated.", valueName: "actions"))
+        var actions: String?
         @Option(
             name: .customLong("where"),
             help: ArgumentHelp("Grant only the records that also meet this condition.", valueName: "condition"))
@@ -37,19 +39,24 @@ extension AgreementCommand {
             name: .customLong("records-a-day"),
             help: ArgumentHelp("A lower daily limit of records with personal data.", valueName: "number"))
         var recordsADay: Int64?
+        @Option(
+            help: ArgumentHelp("Refuse if it has changed since the --dry-run that printed this.", valueName: "digest"))
+        var seen: String?
         @OptionGroup var letter: ReferenceOption
         @OptionGroup var state: State
 
         func request() throws(CommandError) -> VerbRequest {
-            let names = fields?.split(separator: ",").map { Document.string(String($0.filter { $0 != " " })) }
-            return try VerbRequest(.approve).with(.fields, names.map { .array($0) }).with(.condition, text: condition)
+            func list(_ text: String) -> Document {
+                .array(text.split(separator: ",").map { Document.string(String($0.filter { $0 != " " })) })
+            }
+            return try VerbRequest(.approve).with(.fields, fields.map(list)).with(.condition, text: condition)
                 .with(.until, moment: until).with(.recordsADay, recordsADay.map { .int($0) })
-                .with(.reference, text: letter.reference)
+                .with(.reference, text: letter.reference).with(.actions, actions.map(list)).with(.seen, text: seen)
         }
 
         func run() async throws {
             // The parser would keep the last one, and so grant more than was meant.
-            for option in ["--fields", "--where", "--until", "--records-a-day"]
+            for option in ["--fields", "--actions", "--where", "--until", "--records-a-day"]
             where Kho.words.count(where: { $0.hasPrefix(option) }) > 1 {
                 throw CommandError.usage(
                     "\(option) is given more than once",
@@ -60,12 +67,15 @@ extension AgreementCommand {
                 await Grants(administration: try state.agreement.cluster.administration()).tell(ofAgreement: code)
                 // Older nodes cannot tell, and have no pauses.
                 let seen = try? await state.agreement.cluster.stewardPort().agreements(code: code)
+                ApprovalNotes.keyWarnings(of: seen?.first ?? .null).forEach(StandardStreams.warn)
                 return StewardReports.obstacles(to: seen?.first ?? .null).forEach(StandardStreams.warn)
             }
             guard let agreement = answer["agreement"] else {
                 return StandardStreams.warn("the rights could not be read; kho agreement show \(code)")
             }
-            Grants.lines(of: agreement).forEach(StandardStreams.note)
+            let notes = ApprovalNotes(answer)
+            notes.lines.forEach(StandardStreams.note)
+            notes.warnings.forEach(StandardStreams.warn)
             StewardReports.obstacles(to: agreement).forEach(StandardStreams.warn)
         }
     }
@@ -98,6 +108,7 @@ extension AgreementCommand {
 
         func run() async throws {
             let answer = try await agreement.use(pause.request(.pauseAgreement))
+            guard !agreement.preview.dryRun else { return }
             StewardReports.pauses(of: answer["agreement"] ?? .null).forEach(StandardStreams.note)
         }
     }
@@ -118,20 +129,22 @@ extension AgreementCommand {
     /// The agreement that a verb is about.
     struct Subject: ParsableArguments {
         @Argument(help: "Agreement code.") var code: String
+        @OptionGroup var preview: PreviewOption
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
         @discardableResult
         func use(_ verb: VerbRequest) async throws(CommandError) -> Document {
-            try await verb.use(on: [code], try cluster.stewardPort(), output).first ?? .null
+            try await verb.use(on: [code], isDryRun: preview.dryRun, try cluster.stewardPort(), output).first ?? .null
         }
     }
 
     /// The arguments of the verbs that an administrator has at every level, and on nodes of every release.
     struct State: ParsableArguments {
         @OptionGroup var why: ReasonOption
-        @Flag(help: "For administrators: show what would change; change nothing.") var dryRun = false
         @OptionGroup var agreement: Subject
+
+        private var dryRun: Bool { agreement.preview.dryRun }
 
         /// - Returns: the answer to `verb`; nil if `plain` did the work, as for an administrator without options.
         @discardableResult
@@ -140,11 +153,6 @@ extension AgreementCommand {
             if isPlain, dryRun || why.reason == nil {
                 try await change(plain)
                 return nil
-            }
-            guard !dryRun else {
-                throw .usage(
-                    "--dry-run is for administrators, and takes no option that narrows or gives a reference",
-                    remedy: "kho agreement show \(shell: agreement.code)")
             }
             do throws(CommandError) { return try await agreement.use(verb.with(.reason, text: why.reason)) } catch {
                 // Older nodes and lower levels keep no reason. That must not keep anybody from taking a right away.
