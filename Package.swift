@@ -53,15 +53,15 @@ let product: [Target] = [
     module(
         "Sources/Tool/Demo",
         uses: [
-            "Undo", "Transfer", "ClusterAdmin", "Authority", "LocalCluster", "Console", "DemoData", "Imports",
-            "Inference", "Localization", "Tabular", "Replay", "Backup", "AdminWire", "KhoClient", "Tokens",
+            "Standalone", "Undo", "Transfer", "ClusterAdmin", "Authority", "LocalCluster", "Console", "DemoData",
+            "Imports", "Inference", "Localization", "Tabular", "Replay", "Backup", "AdminWire", "KhoClient", "Tokens",
             "Configuration", "Cryptography", "Core",
         ], settings: unoptimized),
     module(
         "Sources/Tool/Standalone",
         uses: [
             "ClusterAdmin", "Authority", "LocalCluster", "Console", "Localization", "Tabular", "NodeFiles", "Archive",
-            "Backup", "Store", "AdminWire", "KhoClient", "Records", "Configuration", "Cryptography", "Core",
+            "Backup", "Store", "AdminWire", "KhoClient", "Tokens", "Records", "Configuration", "Cryptography", "Core",
         ], settings: unoptimized),
     module(
         "Sources/Tool/Inquiries",

@@ -50,5 +50,9 @@ struct DemoPrompt {
             ". \(folder)/admin.env; kho disclosure search --person \(person) --for-person",
             "kill -9 \(local.storageNodes.compactMap { local.pid($0.name) }.last ?? 0)   # a storage node; then kho cluster status again",
         ] { report.show("   " + command) }
+        guard let web else { return }
+        report.say()
+        report.heading("A commune's request waits for you. Decide it in a browser, as the owner's steward:")
+        report.show("   " + web.requestLink)
     }
 }

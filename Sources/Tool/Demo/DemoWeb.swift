@@ -5,8 +5,10 @@ import Core
 import Glibc
 import KhoClient
 import LocalCluster
+import Localization
+import Standalone
 
-/// The repository over HTTP: one `kho-http` for everybody, and one that takes the bus's tokens.
+/// The repository over HTTP: one `kho-http` for everybody, one that takes the bus's tokens, and one for stewards.
 struct DemoWeb {
     /// A running `kho-http`.
     private struct Service {
@@ -29,12 +31,18 @@ struct DemoWeb {
     private let cluster: DemoCluster
     private let open: Service
     private let bus: Service
+    private let stewards: Service
     private let token: String
+    /// The path of a waiting request, with the token of its owner's steward.
+    private let requestPath: String
+
+    /// The link to that request.
+    var requestLink: String { stewards.url + requestPath }
 
     /// Whether the program is there: it may be installed apart.
     static var isPossible: Bool { InstalledPrograms.has("kho-http") }
 
-    /// Starts both services.
+    /// Starts the services.
     ///
     /// - Parameter token: says that the tax agency's system asks.
     init(_ cluster: DemoCluster, token: String) async throws {
@@ -45,27 +53,30 @@ struct DemoWeb {
             .client(role: "gateway", agency: party.agency, system: party.system, name: party.identity))
         let principal: Document = ["code": .string(party.system), "agency": .string(party.agency), "role": "gateway"]
         _ = try await cluster.administration.call(.catalogueApply, ApplyRequest(kind: "principal", object: principal))
-        open = try Self.start(party, nil, cluster)
-        bus = try Self.start(DemoGateway.party, "X-JWT-Assertion", cluster)
-        for service in [open, bus] {
+        open = try Self.start(party, "", cluster)
+        bus = try Self.start(DemoGateway.party, "[tokens]\nheader = \"X-JWT-Assertion\"\n", cluster)
+        let request: DemoRequest = try await DemoRequest(in: cluster)
+        let language: String = Localization.current.language == .english ? "/en" : ""
+        requestPath = "/\(request.token)\(language)/agreements/\(request.code)"
+        stewards = try Self.start(DemoRequest.gateway, LinkSignOn.configuration, cluster)
+        for (service, path) in [(open, "/v1/datasets"), (bus, "/v1/datasets"), (stewards, requestPath)] {
             _ = try await cluster.wait(for: "kho-http") {
-                Self.ask(service, "/v1/datasets", token)?.status == 200 ? true : nil
+                Self.ask(service, path, token)?.status == 200 ? true : nil
             }
         }
     }
 
-    private static func start(_ party: DemoParty, _ header: String?, _ cluster: DemoCluster) throws -> Service {
+    private static func start(_ party: DemoParty, _ tables: String, _ cluster: DemoCluster) throws -> Service {
         let ports = HeldPort.forGood(2)
         let (local, file) = (cluster.local, cluster.folder + "/http-\(party.identity)")
-        var lines = [
+        let lines: [String] = [
             "nodes = [\(local.queryNodes.map { "\"\($0.clientAddress)\"" }.joined(separator: ", "))]",
             "url = \"http://127.0.0.1:\(ports[0])\"", "", "[tls]",
             "certificate = \"\(local.certificates)/\(party.identity).crt\"",
             "key = \"\(local.certificates)/\(party.identity).key\"", "ca = \"\(local.certificates)/ca.crt\"", "",
             "[listen]", "address = \"127.0.0.1:\(ports[0])\"", "monitor = \"127.0.0.1:\(ports[1])\"", "",
-            "[storage]", "encryption = \"none\"", "",
+            "[storage]", "encryption = \"none\"", "", tables,
         ]
-        if let header { lines += ["[tokens]", "header = \"\(header)\"", ""] }
         try Files.write(lines.joined(separator: "\n"), to: file + ".toml")
         let process = try ChildProcess(
             InstalledPrograms.path("kho-http"), ["--config", file + ".toml"], output: file + ".log",
@@ -109,6 +120,10 @@ struct DemoWeb {
             record?.status == 200 && record?.text.contains(#""owner":"#) == true
                 && record?.text.contains("telephone") == false,
             expected: "a record without its telephone, found \(record?.text ?? "nothing")")
+        let request: String = Self.ask(stewards, requestPath)?.text ?? "nothing"
+        try report.check(
+            "the owner's steward sees a waiting request in a browser", request.contains(DemoRequest.purpose),
+            expected: "the request's page, found \(request)")
     }
 
     private func path(_ key: String) -> String { "/v1/datasets/\(DemoCatalogue.households)/records/\(key)" }
@@ -139,7 +154,7 @@ struct DemoWeb {
                 connect(connection, $0, socklen_t(MemoryLayout<sockaddr_in>.size)) == 0
             }
         }
-        let head = ["GET \(path) HTTP/1.1", "Host: localhost", "Connection: close"]
+        let head = ["GET \(path) HTTP/1.1", "Host: 127.0.0.1:\(service.port)", "Connection: close"]
         let request = Array(
             ((head + (token.map { ["X-JWT-Assertion: \($0)"] } ?? []) + ["", ""]).joined(separator: "\r\n")).utf8)
         guard isConnected, send(connection, request, request.count, Int32(MSG_NOSIGNAL)) == request.count else {

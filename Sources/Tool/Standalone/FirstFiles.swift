@@ -100,7 +100,7 @@ package struct FirstFiles {
         admin = "\(address(firstOffset + 1))"
         metrics = "\(address(firstOffset + 2))"
         \(more)
-        \(tls(name))
+        \(Self.tls(name))
 
         [storage]
         segment_size = "16 MiB"
@@ -117,8 +117,8 @@ package struct FirstFiles {
         [listen]
         address = "\(address(7))"
         monitor = "\(address(8))"
-        \(isLoopback ? "" : pair(StartCertificates.https) + "\n")
-        \(tls("http"))
+        \(isLoopback ? "" : Self.pair(StartCertificates.https) + "\n")
+        \(Self.tls("http"))
 
         [log]
         requests = false
@@ -126,9 +126,10 @@ package struct FirstFiles {
         """
     }
 
-    private func tls(_ name: String) -> String { "[tls]\n\(pair(name))\nca = \"certificates/ca.crt\"" }
+    /// The table `[tls]` with the certificate of this name.
+    static func tls(_ name: String) -> String { "[tls]\n\(pair(name))\nca = \"certificates/ca.crt\"" }
 
-    private func pair(_ name: String) -> String {
+    private static func pair(_ name: String) -> String {
         "certificate = \"certificates/\(name).crt\"\nkey = \"certificates/\(name).key\""
     }
 }

@@ -20,7 +20,8 @@ package struct StandaloneRepository {
     ///
     /// - Parameter isBackground: whether `Background.launch` has started this process.
     /// - Parameter addsArchive: whether a folder without an archive gets one.
-    package func run(isBackground: Bool, addsArchive: Bool) async throws {
+    /// - Parameter triesStewards: whether the pages for stewards run too, with invented data.
+    package func run(isBackground: Bool, addsArchive: Bool, triesStewards: Bool) async throws {
         let (folder, lock) = try open()
         let stage = try folder.stage() ?? .done, layout = try StartLayout(folder)
         let copies = CopyCheck(layout)
@@ -36,6 +37,7 @@ package struct StandaloneRepository {
             let search = Message.verbatim("ss -ltnp 'sport = :\(address.port)'")
             return "\(search) shows who listens there; \(StartLayout.howToMove)"
         }
+        let trial: StewardTrial? = triesStewards ? try StewardTrial(layout) : nil
         try StartCertificates(folder.certificates).renew()
         for node in [layout.storage, layout.query] { try StartCertificates(folder.certificates).expectHost(of: node) }
         EventLoops.use(1)
@@ -44,7 +46,7 @@ package struct StandaloneRepository {
         if addsArchive { try FirstFiles.addArchive(to: layout) }
         try await StartRun(
             addsArchive ? StartLayout(folder) : layout, stage: stage, lock: lock, isBackground: isBackground
-        ).run()
+        ).run(with: trial)
     }
 
     /// Asks the `kho start` of this folder to end, and waits for that.
@@ -58,8 +60,8 @@ package struct StandaloneRepository {
                 ErrorCode.refused.rawValue, "\(folder.path) is run by another user or in another container",
                 remedy: "repeat the command there, as that user", status: .noPermission)
         }
-        // Each of its three processes has its time.
-        let end = ContinuousClock.now + Supervisor.stopLimit * 4
+        // Each of its processes, four at most, has its time.
+        let end = ContinuousClock.now + Supervisor.stopLimit * 5
         while try StartLock.holder(of: folder) == process {
             guard .now < end else {
                 throw CommandError(

@@ -50,6 +50,17 @@ struct StartCertificates {
         }
     }
 
+    /// Makes the certificate of a further gateway, unless it exists.
+    func addGateway(_ system: String) throws(CommandError) {
+        guard [folder.certificate(system), folder.key(system)].contains(where: { FileAccess.isMissing($0) }) else {
+            return
+        }
+        let authority: CertificateAuthority = try folder.newestAuthority()
+        let name = try CertificateName.checked(
+            cluster: authority.cluster, role: "gateway", agency: Self.operators, system: system)
+        try folder.write(try authority.issue(name, days: Self.days), name: system, force: true)
+    }
+
     /// Certificates that were replaced because they were not valid yet, without their keys. If the clock was behind,
     /// their successors begin too early, and a revocation may cover them. So those are renewed when it is right again.
     private var replaced: CertificateFolder { CertificateFolder(folder.path + "/replaced") }

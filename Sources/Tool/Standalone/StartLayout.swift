@@ -19,15 +19,21 @@ struct StartLayout: Sendable {
         self.folder = folder
         storage = try NodeConfiguration.loadForCommand(folder.file("n1.toml"))
         query = try NodeConfiguration.loadForCommand(folder.file("q1.toml"))
-        let path = folder.file("http.toml"), text: String
+        (url, web) = try Self.web(configuredIn: folder.file("http.toml"))
+    }
+
+    /// The URL and the addresses in a configuration of `kho-http`.
+    static func web(configuredIn path: String) throws(CommandError) -> (String, [Endpoint]) {
+        let text: String
         do throws(FileError) { text = try FileAccess.text(path) } catch { throw .file(error) }
         do throws(ConfigurationError) {
             let reader = ConfigurationReader(file: try TOMLFile(parsing: text, name: path))
-            url = try reader.string("url")
-            web = [
+            let url: String = try reader.string("url")
+            let addresses: [Endpoint] = [
                 try reader.address("listen.address", port: 8_080) ?? "127.0.0.1:8080",
                 try reader.address("listen.monitor", port: 8_081) ?? "127.0.0.1:8081",
             ].compactMap { Endpoint($0) }
+            return (url, addresses)
         } catch { throw .configuration("\(error)", remedy: "correct \(path)") }
     }
 

@@ -35,7 +35,7 @@ final class StartRun {
     }
 
     /// Returns after a requested stop. No process runs afterwards.
-    func run() async throws {
+    func run(with trial: StewardTrial?) async throws {
         defer {
             keeper?.stop()
             supervisor.stop()
@@ -43,7 +43,8 @@ final class StartRun {
         do {
             let clusterID = try await start()
             CopyCheck(layout).settle()
-            try announce(try StartContexts(saving: layout, clusterID: clusterID))
+            let links: [Message] = try await start(trial)
+            try announce(try StartContexts(saving: layout, clusterID: clusterID), links: links)
             let isLate = try await tellOfLogTime()
             try detach(.success)
             if isLate { try await awaitLogTime() }
@@ -94,6 +95,19 @@ final class StartRun {
         while ContinuousClock.now < end, keeper?.isBusy == true { try await supervisor.pause(.milliseconds(3)) }
         if keeper != nil { try await checkArchive() }
         return clusterID
+    }
+
+    /// Starts the pages for stewards, if they are wanted. Returns the lines with their links.
+    private func start(_ trial: StewardTrial?) async throws -> [Message] {
+        guard let trial else { return [] }
+        let links: [Message] = try await supervisor.watching { [cluster] in try await trial.prepare(cluster.storage) }
+        try supervisor.start("kho-http", as: StewardTrial.name)
+        try await until {
+            guard trial.addresses.allSatisfy(Ports.isOpen) else {
+                throw StartedCluster.Wait(reason: "kho-http does not answer")
+            }
+        }
+        return links
     }
 
     /// Waits briefly until the node has seen its backup, so that health does not warn. Tells of an archive's trouble.
@@ -171,11 +185,11 @@ final class StartRun {
 
     // MARK: What it says
 
-    private func announce(_ contexts: StartContexts) throws(CommandError) {
+    private func announce(_ contexts: StartContexts, links: [Message]) throws(CommandError) {
         let kho = Message("\(shell: InstalledPrograms.command)"), name = ExampleWorkbook.code
         let (list, schema) = (folder.file(ExampleWorkbook.fileName), folder.file(name + ".yaml"))
         var commands = contexts.preparations + ["\(kho) status\(contexts.adminOption)"]
-        if FileAccess.exists(list) {
+        if FileAccess.exists(list), links.isEmpty {
             commands += [
                 "\(kho) dataset infer \(shell: list) > \(shell: schema)",
                 "\(kho) apply -f \(shell: schema)\(contexts.adminOption)",
@@ -190,6 +204,7 @@ final class StartRun {
         ]
         lines.append(isBackground ? "Next commands:" : "Next commands, in another terminal:")
         lines += commands.map { Message.verbatim("  \($0)") }
+        lines += links
         lines.append(isBackground ? "To stop it: \(stop)" : "To stop it, press Ctrl-C.")
         // In one write: after `| head -1` a second one would end this process, and the nodes with it.
         StandardStreams.write(lines.map { HumanText.escaped(Localization.current.text($0)) + "\n" }.joined())

@@ -28,7 +28,8 @@ struct StartedCluster: Sendable {
             endpoints: layout.admin, tls: tls, settings: KhoSettings(deadline: deadline))
     }
 
-    private var storage: Administration { administration.only(Array(layout.admin.prefix(1))) }
+    /// The storage node alone.
+    var storage: Administration { administration.only(Array(layout.admin.prefix(1))) }
 
     /// The storage node and the query node. Throws `Wait` until both answer.
     func identify() async throws(Wait) -> (storage: IdentifiedNode, query: IdentifiedNode) {

@@ -26,6 +26,8 @@ struct StartCommand: AsyncParsableCommand {
     var background = false
     @Flag(help: "Add the archive, which kho dataset undo needs, to a directory that has none.")
     var archive = false
+    @Flag(help: "Try the pages for stewards with invented data, on two more ports. Not in a directory with your data.")
+    var stewards: Bool = false
     /// Set for the process that `--background` starts.
     @Flag(help: .private)
     var detaching = false
@@ -47,12 +49,12 @@ struct StartCommand: AsyncParsableCommand {
         StopRequests.listen()
         try InstalledPrograms.expect("khod", "kho-http")
         guard !background else {
-            let options =
-                (port.map { ["--port=\($0)"] } ?? []) + (host.map { ["--host=\($0)"] } ?? [])
-                + (archive ? ["--archive"] : [])
+            var options: [String] = (port.map { ["--port=\($0)"] } ?? []) + (host.map { ["--host=\($0)"] } ?? [])
+            if archive { options.append("--archive") }
+            if stewards { options.append("--stewards") }
             throw ExitCode(try Background.launch(["start", "--detaching"] + options + [Paths.absolute(folder)]))
         }
         try await StandaloneRepository(folder: folder, host: host, port: port).run(
-            isBackground: detaching, addsArchive: archive)
+            isBackground: detaching, addsArchive: archive, triesStewards: stewards)
     }
 }
