@@ -398,7 +398,7 @@ let testTargets: [Target] = [
     tests(
         "Tests/Server/QueryServiceTests",
         uses: [
-            "QueryService", "Gate", "Reads", "Replica", "Disclosures", "SegmentLog", "Store", "AdminWire", "KhoClient",
+            "QueryService", "Stewardship", "Gate", "Reads", "Replica", "Disclosures", "SegmentLog", "Store", "AdminWire", "KhoClient",
             "Wire", "TLSServer", "Transport", "Tokens", "Access", "Catalogue", "Records", "Cryptography", "Core",
             "TestTLS", "TestSupport", nio,
         ]),

@@ -35,8 +35,11 @@ final class StartedFolder {
     /// The first of a row, below those that the system hands out by itself.
     static func freePorts() -> Int {
         while true {
-            let port = 10_000 + Int(SystemRandom.uint64() % 2_000) * 10
-            let row = FirstFiles(host: FirstFiles.usualHost, port: port).addresses
+            let port = 10_000 + Int(SystemRandom.uint64() % 1_800) * 11
+            // Two more for `--stewards`.
+            let row: [Endpoint] = (0..<FirstFiles.portCount + 2).map {
+                Endpoint(host: FirstFiles.usualHost, port: port + $0)
+            }
             if row.allSatisfy({ Ports.obstacle(toListeningOn: $0) == nil }) { return port }
         }
     }

@@ -96,7 +96,7 @@ extension ProcessTests {
         let objects = """
             - {kind: principal, agency: so, code: owner, steward: true}
             - {kind: principal, agency: thue, code: tax, steward: true}
-            - {kind: data, code: ho, listed: true, about: {description: "Mô tả"}}
+            - {kind: data, code: ho, listed: true, keySensitivity: personal, about: {description: "Mô tả"}}
             - {kind: rules, code: tinh, notice: 7 working days}
             """
         try kho("apply", "-f", file(objects))
@@ -137,9 +137,18 @@ extension ProcessTests {
         try kho("agreement", "approve", code, "--where", "a", "--where", "b", as: "owner", status: 64)
         try kho("agreement", "approve", code, "--where", "name = \"a\"", as: "owner", status: 65, says: "single quotes")
         try kho("agreement", "approve", code, "--reference=1", as: "owner", status: 64, says: "is for administrators")
-        try kho("agreement", "approve", code, "--dry-run", as: "owner", status: 64, says: "is for administrators")
+        let proposal = try kho("agreement", "show", code, as: "owner", says: "the consumer can download the keys")
+        #expect(proposal.output.contains("key (personal), always given"))
+        try kho("agreement", "approve", code, "--dry-run", as: "tax", status: 77, says: "you are not a steward")
+        try kho("agreement", "approve", code, "--actions=write", as: "owner", status: 65, says: "cannot add an action")
+        try kho("agreement", "approve", code, "--seen=0", as: "owner", status: 65, says: "has changed since")
+        try kho("agreement", "refuse", code, "--reason=r", "--dry-run", as: "owner", says: "nothing was changed")
+        let tried = try kho(
+            "agreement", "approve", code, "--actions=get", "--dry-run", "-o", "json", as: "owner",
+            says: "granted actions: get\n")
+        let seen: String = try #require(object(tried)["seen"]?.string)
         try kho(
-            "agreement", "approve", code, "--fields", "name", "--where", "commune = 'a'", as: "owner",
+            "agreement", "approve", code, "--seen", seen, "--fields", "name", "--where", "commune = 'a'", as: "owner",
             says: "granted fields: name\nkho: records where commune = 'a'\n")
         let rows = try kho("scan", "ho", "-o", "csv", as: "tax").output.split(whereSeparator: \.isNewline)
         #expect(rows == ["key,name", "1,An"])
@@ -194,6 +203,7 @@ extension ProcessTests {
         try kho("agreement", "withdraw", withdrawn, as: "tax")
         try kho("agreement", "approve", withdrawn, as: "owner", status: 65, says: "stays revoked")
         let list = try kho("agreement", "list", as: "tax").output
-        #expect(list.contains("Thiếu căn cứ") && list.contains("  withdrawn  "), "\(list)")
+        #expect(
+            list.contains("Thiếu căn cứ") && list.contains("  withdrawn  ") && list.contains("  refused  "), "\(list)")
     }
 }

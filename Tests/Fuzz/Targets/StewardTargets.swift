@@ -26,10 +26,17 @@ let stewardTarget = FuzzTarget(
         let requests: [(StewardMethod, Document)] = [
             (.catalogue, ["words": "hộ khẩu", "after": "a"]), (.agreements, ["dataset": "d", "after": "a"]),
             (.agreements, ["code": "g"]), (.due, ["agency": "a", "within": 30]), (.usage, ["month": "2026"]),
-            (.annex, ["after": "a"]), (.sharing, ["month": "2026-11"]), (.published, [:]),
+            (.annex, ["after": "a"]), (.sharing, ["month": "2026-11"]), (.published, [:]), (.agency, ["after": "a"]),
+            (
+                .preview,
+                [
+                    "verb": "agreement.approve",
+                    "body": ["code": "g", "actions": ["get"], "where": "NOT name = 'x'", "seen": .null],
+                ]
+            ),
         ]
         return try requests.flatMap { method, body in
-            // What an administrator is answered serves as the body of a reply.
+            // The first answer serves as the body of a reply.
             guard let answer = try answers(method, body).first?.answer else {
                 throw FuzzFinding(what: "the seed of \(method) is refused")
             }
@@ -65,7 +72,12 @@ private func answers(_ method: StewardMethod, _ body: Document) throws -> [(isPr
             let stewards = ["a", "b"].compactMap { view.catalogue.agency(code: $0) }.map { Asker.steward(of: $0.id) }
             var answers: [(isPrivy: Bool, answer: Document)] = []
             for (place, asker) in ([.administrator] + stewards + [.system, .anonymous]).enumerated() {
-                guard let answer = try? StewardQueries.answer(method, body, for: asker, bytesMax: 4_096, view) else {
+                let path: String = ["ops/admin", "a/s", "b/s"][min(place, 2)]
+                let caller = StewardCaller(client: view.catalogue.principal(path: path)?.id ?? .anonymous)
+                guard
+                    let answer = try? StewardQueries.answer(
+                        method, body, from: caller, as: asker, bytesMax: 4_096, view)
+                else {
                     continue
                 }
                 answers.append((place < 2, answer))
@@ -91,7 +103,8 @@ private func makeWorld() throws -> StateStore {
     let commands: [Command] = [
         .genesis(.init(clusterName: "c", tokenKey: [UInt8](repeating: 7, count: 32), agency: "ops", system: "admin")),
         .level(.newest, actor: PrincipalID(2)), change(.agency, ["code": "a"]), change(.agency, ["code": "b"]),
-        change(.rules, someRules),
+        change(.principal, ["agency": "a", "code": "s", "steward": true]),
+        change(.principal, ["agency": "b", "code": "s", "steward": true]), change(.rules, someRules),
         change(
             .dataset,
             [

@@ -72,6 +72,15 @@ import Testing
         let wider = try await office.ask(path + "/approve", #"{"fields":["commune"]}"#, as: owner, status: 422)
         #expect(wider["detail"]?.string?.hasPrefix("fields[0]: an approval cannot add") == true)
         #expect(wider["detailVi"] != nil)
+        let agency = try await office.ask("/agency", as: owner)
+        #expect(agency["datasets"]?.array?.contains { $0["code"] == "kin" } == true)
+        let trial: String =
+            #"{"verb":"agreement.approve","body":{"code":"\#(proposed["code"]?.string ?? "")","recordsADay":5.0}}"#
+        #expect(try await office.ask("/preview", trial, as: owner)["agreement"]?["recordsADay"] == 5)
+        try await office.ask("/preview", trial, as: tax, status: 403)
+        try await office.ask("/preview", #"{"verb":"dataset.review","body":{"code":"kin"}}"#, as: owner)
+        try await office.ask("/preview", #"{"verb":"approve","body":{}}"#, as: owner, status: 400)
+        try await office.ask(path + "/approve", #"{"seen":"0"}"#, as: owner, status: 422)
         let narrower = #"{"fields":["name"],"where":"commune = 'a'"}"#
         let approved = try await office.ask(path + "/approve", narrower, as: owner, fields: ["Kho-End-User: c%C3%B4"])
         #expect(approved["agreement"]?["decided"]?["endUser"] == "cô" && approved["agreement"]?["inForce"] == true)

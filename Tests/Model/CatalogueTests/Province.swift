@@ -19,10 +19,10 @@ struct Province {
     var now = Province.start
     private var index = LogIndex(1)
 
-    init() throws {
+    init(level: Level = .newest) throws {
         _ = catalogue.genesis(
             clusterName: "test", tokenKey: [], administratorAgency: "ops", administrator: "admin", at: index)
-        catalogue.raise(to: .newest, at: index)
+        catalogue.raise(to: level, at: index)
         for agency: Document in ["a", "b", "c"] {
             try apply(.agency, ["code": agency])
             try apply(.principal, ["agency": agency, "code": "steward", "steward": true])

@@ -21,8 +21,8 @@ import Testing
     func aVerbHasTheMembersOfLevelThree(_ verb: StewardVerb) throws {
         let members: [String] = try #require(Self.levelThree[verb.rawValue]).split(separator: " ").map(String.init)
         let letter: [String] = ["approve", "pause"].contains(verb.word) ? ["reference"] : []
-        #expect(verb.allowedMembers(forAdministrator: false).map(\.rawValue) == members)
-        #expect(verb.allowedMembers(forAdministrator: true).map(\.rawValue) == members + letter)
+        #expect(verb.allowedMembers(forAdministrator: false, at: .three).map(\.rawValue) == members)
+        #expect(verb.allowedMembers(forAdministrator: true, at: .three).map(\.rawValue) == members + letter)
         #expect(StewardVerb(verb.subject, word: verb.word) == verb)
     }
 }

@@ -25,7 +25,7 @@ import Wire
     }
 
     @Test(arguments: [
-        (String?.none, "12 months", "2026-11-02", "at once!"),
+        (String?.none, "12 months", "2026-11-02", "2027-11-02"), (nil, "12 months", "2027-11-03", "2027-11-02!"),
         ("2026-11-02", "12 months", "2027-11-02", "2027-11-02"),
         ("2026-11-02", "12 months", "2027-11-03", "2027-11-02!"),
         ("2027-01-31", "1 month", "2027-02-01", "2027-02-28"),
@@ -72,10 +72,11 @@ import Wire
         let world = try StatisticsWorld()
         try world.rules(["renew": ["open": "3 months"]])
         try world.dataset("d", ["class": "open", "about": .null, "listed": .null])
+        try world.go(to: "2026-12-01")
         try world.put("k", in: "d")
-        #expect(try days(.renewal, world) == ["at once!"])
-        try world.act(.confirm, ["code": "d"])
         #expect(try days(.renewal, world) == ["2027-02-02"])
+        try world.act(.confirm, ["code": "d"])
+        #expect(try days(.renewal, world) == ["2027-03-01"])
         #expect(try DueList(document: try world.ask(.due)).duties.map(\.isChangeUnknown) == [true])
     }
 

@@ -1,0 +1,50 @@
+import Harness
+import Testing
+
+/// `kho start --stewards`
+@Suite struct StewardTrialTests {
+    private let user: StartedFolder
+
+    init() throws { user = try StartedFolder() }
+
+    private func start() throws -> CommandResult {
+        try user.run("start", user.path, "--port", "\(user.port)", "--host", "127.0.0.2", "--stewards", "--background")
+    }
+
+    /// Starts, and returns the two links.
+    private func links() throws -> [String] {
+        let words: [Substring] = try user.expect(start()).output.split(whereSeparator: \.isWhitespace)
+        let links: [String] = words.filter { $0.hasPrefix("http://127.0.0.1:\(user.port + 9)/") }.map(String.init)
+        try #require(links.count == 2)
+        return links
+    }
+
+    private func page(_ url: String) throws -> String {
+        try user.expect(ChildProcess.run("/usr/bin/curl", ["-fsS", "--noproxy", "*", url])).output
+    }
+
+    private func agreements() throws -> [Substring] {
+        Array(try user.expect(user.run("agreement", "list")).output.split(separator: "\n").dropFirst())
+    }
+
+    @Test func linksLeadToARequestALaterStartKeepsTheDecisionAndOwnDataIsRefused() throws {
+        let first: [String] = try links()
+        let code: String = String(try #require(try agreements().first).prefix { $0 != " " })
+        #expect(try page(first[0]).contains(code) && page(first[1]).contains("Người Mẫu B"))
+        #expect(try user.run("count", "tro-cap", "--context", "owner").output.contains("240"))
+        try user.expect(user.run("agreement", "refuse", code, "--reason", "r"))
+        try user.expect(user.run("stop", user.path))
+
+        for link in try links() + first { #expect(try page(link + "agreements").contains(code)) }
+        #expect(try agreements().map { $0.contains("refused") } == [true])
+        let file: String = user.home.path + "/own.yaml"
+        let fields: String = "fields: [{name: a, kind: string, sensitivity: internal}]"
+        try Files.write("{kind: data, code: rieng, owner: my-agency, class: sharedByDefault, \(fields)}\n", to: file)
+        try user.expect(user.run("apply", "-f", file))
+        try user.expect(user.run("stop", user.path))
+
+        let refused: CommandResult = try start()
+        #expect(refused.status == 1 && refused.errors.contains("your dataset rieng"), "\(refused.errors)")
+        #expect(user.children.isEmpty)
+    }
+}
