@@ -104,7 +104,7 @@ import Testing
             let kept: Fields = fields.filter { $0.0 != edit.0 || ["field", "action"].contains($0.0) }
             _ = try await owner.post("/agreements/edited/approve", kept + [edit])
             let text: String = try await owner.get("/en/agreements/edited").text
-            #expect(text.contains("Look up, list and download Records All records Last day 31/12/2090 Daily limit 5 "))
+            #expect(text.contains("list and download Which records All records Last day 31/12/2090 Daily limit 5 "))
             #expect(!text.contains("Vốn"))
         }
         try office.cluster.command(["agreement", "revoke", "edited", "--yes"])

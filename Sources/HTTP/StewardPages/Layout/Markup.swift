@@ -9,13 +9,16 @@ enum Markup {
     }
 
     /// A list of terms, without those that have no value.
-    static func facts(_ facts: [(term: String, value: String?)]) -> HTML {
+    static func facts(_ facts: [(term: String, value: String?)]) -> HTML { "<dl>\(rows(facts))</dl>\n" }
+
+    /// The content of `facts`.
+    static func rows(_ facts: [(term: String, value: String?)]) -> HTML {
         var rows: [HTML] = []
-        for case (let term, let value?) in facts {
-            rows.append("<div><dt>\(term)</dt> <dd>\(isolated: value)</dd></div>\n")
-        }
-        return "<dl>\(rows)</dl>\n"
+        for case (let term, let value?) in facts { rows.append(row(term, "\(isolated: value)")) }
+        return "\(rows)"
     }
+
+    static func row(_ term: String, _ value: HTML) -> HTML { "<div><dt>\(term)</dt> <dd>\(value)</dd></div>\n" }
 
     /// An item of `cards`.
     static func card(_ title: String, link: String, _ text: String, facts: HTML) -> HTML {

@@ -26,9 +26,4 @@ struct Agency: Sendable {
     var otherGateway: String? { document.filled("otherGateway") }
     /// The active consumers, each with `code` and `name`.
     var systems: [Document] { document.list("systems") }
-
-    /// The name of any agency; its code if it is gone.
-    func name(ofAgency code: String) -> String {
-        document.list("agencies").first { $0.text("code") == code }?.filled("name") ?? code
-    }
 }

@@ -1,4 +1,6 @@
+import AdminWire
 import Core
+import HTTPGateway
 import Records
 
 extension Document {
@@ -12,4 +14,9 @@ extension Document {
 
     /// A member's time, in milliseconds since 1970.
     func moment(_ name: String) -> Int64? { TimestampText.parse(text(name)) }
+
+    /// An answer that has a type of its own.
+    func decoded<Answer: AdminObject>() throws(Problem) -> Answer {
+        do { return try Answer(document: self) } catch { throw Problem(.internal) }
+    }
 }

@@ -3,8 +3,24 @@ import Reports
 
 /// `/agreements/CODE`: the terms, the stamps, and what the steward can do next.
 struct AgreementPage {
-    let visit: Visit
-    let agreement: Agreement
+    private let visit: Visit
+    private let agreement: Agreement
+    /// Which records it gives, in words.
+    private let records: HTML
+
+    init(_ code: String, _ visit: Visit) async throws(Problem) {
+        let agreement: Agreement = try await visit.agreement(code)
+        self.visit = visit
+        self.agreement = agreement
+        if let condition = agreement.condition {
+            let own: OwnRecords = try await OwnRecords(of: agreement, visit)
+            records = await ConditionWords(records: own).lines(condition)
+        } else if agreement.hasCondition {
+            records = "\(visit.say("Only those that meet a condition"))"
+        } else {
+            records = "\(visit.say("All records"))"
+        }
+    }
 
     private var words: Words { visit.words }
     private var isOwner: Bool { agreement.owner == visit.agency.code }
@@ -25,7 +41,7 @@ struct AgreementPage {
             \(pauses)\(facts)<h2>\(words.say("Fields"))</h2>
             \(fields)<h2>\(words.say("Purpose"))</h2>
             \(Markup.quotation(agreement.purpose))
-            \(history)\(Markup.verbs(words.say("What you can do"), (isOwner ? ownersVerbs : []) + consumersVerbs))
+            \(history)\(Markup.verbs(words.say("What you can do"), isOwner ? ownersVerbs : consumersVerbs))
             """)
     }
 
@@ -40,26 +56,25 @@ struct AgreementPage {
     }
 
     private var facts: HTML {
-        let records: String =
-            agreement.hasCondition ? words.say("Only those that meet a condition") : words.say("All records")
-        return Markup.facts([
+        let parties: HTML = Markup.rows([
             (words.say("Provided by"), agreement.ownerName),
             (words.say("Provided to"), words.consumer(agreement)),
-            (words.say("Actions"), words.actions(agreement.actions).capitalisedFirst),
-            (words.say("Records"), records),
-            (words.say("Condition"), agreement.condition),
+            (words.say("Ways of use"), words.actions(agreement.actions).capitalisedFirst),
+        ])
+        let terms: HTML = Markup.rows([
             (words.say("First day"), agreement.from.map(words.start)),
             (words.say("Last day"), agreement.until.map(words.end) ?? words.say("No last day")),
             (words.say("Daily limit"), agreement.recordsADay.map { words.number(UInt64(clamping: $0)) }),
-            (words.say("Letter"), agreement.reference),
+            (words.say("Official letter"), agreement.reference),
             (words.say("Code"), agreement.code),
         ])
+        return "<dl>\(parties)\(Markup.row(words.say("Which records"), records))\(terms)</dl>\n"
     }
 
     private var fields: HTML {
         if agreement.describesFields { return words.fieldTable(key: agreement.key, agreement.fields) }
-        let names: [String] = agreement.document.list("fields").compactMap(\.string)
-        return "<p>\(([words.say("the key, always given")] + names).joined(separator: "; ").capitalisedFirst)</p>\n"
+        let names: [String] = [words.say("the key, always given")] + agreement.fieldNames
+        return "<p>\(names.joined(separator: "; ").capitalisedFirst)</p>\n"
     }
 
     private func verb(_ verb: String, _ label: String, style: String = "secondary", _ effect: String) -> HTML {
@@ -67,7 +82,7 @@ struct AgreementPage {
     }
 
     private var consumersVerbs: [HTML] {
-        guard agreement.consumerAgency == visit.agency.code, agreement.standing == .waiting else { return [] }
+        guard agreement.standing == .waiting else { return [] }
         return [verb("withdraw", words.say("Withdraw"), words.say("Take the request back. You can then send another."))]
     }
 

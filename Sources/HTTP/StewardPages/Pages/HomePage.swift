@@ -16,7 +16,7 @@ struct HomePage {
     private static let horizonMilliseconds: Int64 = 30 * 86_400_000
 
     init(_ visit: Visit) async throws(Problem) {
-        let due: DueList = try await visit.read(.due)
+        let due: DueList = try await visit.call(.due).decoded()
         self.visit = visit
         duties = due.duties
         agreements = try await visit.agreements()

@@ -16,7 +16,8 @@ struct UsagePage {
     func page(_ period: String?) async throws(Problem) -> WebResponse {
         let offered: [String] = periods
         let period: String = period ?? offered[0]
-        let list: UsageList = try await visit.read(.usage, MonthRequest(month: period).document)
+        let answer: Document = try await visit.call(.usage, MonthRequest(month: period).document)
+        let list: UsageList = try answer.decoded()
         let options: [HTML] = (offered.contains(period) ? offered : offered + [period]).map { value -> HTML in
             let name: String = ReportDocument.month(value, in: .vietnamese)
             return "<option value=\"\(value)\"\(value == period ? " selected" : "")>\(name)</option>"
@@ -26,7 +27,7 @@ struct UsagePage {
             return "<p class=\"notice\">\(text)</p>\n"
         }
         let tables: [HTML] = Dictionary(grouping: list.usage, by: \.dataset).sorted { $0.key < $1.key }.map {
-            table(of: $0.key, $0.value)
+            table(of: $0.key, $0.value, agencies: answer.list("agencies"))
         }
         let none: HTML = "<p>\(words.say("No read was counted in this period."))</p>"
         let title: String = words.crumb(.usage).title
@@ -55,7 +56,7 @@ struct UsagePage {
         return months + [String(date[0]), String(date[0] - 1)]
     }
 
-    private func table(of code: String, _ sums: [UsageSum]) -> HTML {
+    private func table(of code: String, _ sums: [UsageSum], agencies: [Document]) -> HTML {
         let name: String = (try? visit.own(code))?.name ?? code
         let heads: [HTML] = [words.say("Reads"), words.say("Records"), words.say("Downloads")].map {
             "<th scope=\"col\" class=\"number\">\($0)</th>"
@@ -64,7 +65,7 @@ struct UsagePage {
             let cells: [HTML] = [sum.requests, sum.records, sum.downloads].map {
                 " <td class=\"number\">\(words.number(UInt64(clamping: $0)))</td>"
             }
-            return "<tr><th scope=\"row\">\(reader(sum.principal))</th>\(cells)</tr>\n"
+            return "<tr><th scope=\"row\">\(reader(sum.principal, among: agencies))</th>\(cells)</tr>\n"
         }
         return """
             <h2>\(isolated: name)</h2>
@@ -76,9 +77,10 @@ struct UsagePage {
     }
 
     /// - Parameter principal: `role/agency/system`, or `anonymous`.
-    private func reader(_ principal: String) -> HTML {
+    private func reader(_ principal: String, among agencies: [Document]) -> HTML {
         let parts: [String] = principal.split(separator: "/").map { String($0) }
         guard parts.count == 3 else { return "\(principal == "anonymous" ? words.say("The public") : principal)" }
-        return "\(isolated: visit.agency.name(ofAgency: parts[1])) <small>\(parts[2])</small>"
+        let name: String = agencies.first { $0.text("code") == parts[1] }?.filled("name") ?? parts[1]
+        return "\(isolated: name) <small>\(parts[2])</small>"
     }
 }

@@ -99,8 +99,7 @@ package struct StewardSite: Responder {
         case (.catalogue?, 1): return try await DatasetLists(visit: visit).catalogue(address.parameter("q") ?? "")
         case (.catalogue?, 2): return try await DatasetPage(visit: visit).listed(path[1])
         case (.agreements?, 1): return try await AgreementList(visit: visit).page()
-        case (.agreements?, 2):
-            return AgreementPage(visit: visit, agreement: try await visit.agreement(path[1])).response
+        case (.agreements?, 2): return try await AgreementPage(path[1], visit).response
         case (.datasets?, 1): return DatasetLists(visit: visit).own
         case (.datasets?, 2): return try await DatasetPage(visit: visit).own(path[1])
         case (.usage?, 1): return try await UsagePage(visit: visit).page(address.parameter("month"))

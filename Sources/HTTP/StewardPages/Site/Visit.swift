@@ -38,12 +38,6 @@ struct Visit: Sendable {
         try await caller.steward(method, body)
     }
 
-    /// Calls a method whose answer has a type.
-    func read<Answer: AdminObject>(_ method: StewardMethod, _ body: Document = .null) async throws(Problem) -> Answer {
-        let answer: Document = try await call(method, body)
-        do { return try Answer(document: answer) } catch { throw Problem(.internal) }
-    }
-
     /// The agreements that the agency has given and received, or those about one dataset.
     func agreements(about dataset: String? = nil) async throws(Problem) -> [Agreement] {
         try await caller.pages(of: .agreements, AgreementQuery(dataset: dataset).document)
