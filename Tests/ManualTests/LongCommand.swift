@@ -71,6 +71,7 @@ struct LongCommand {
             since: "a round of these tests takes minutes"),
         .read("Tests/HTTP/Browser/run public", since: "installs Chromium and Datasette"),
         .read("Tests/HTTP/Browser/run stewards", since: "installs Chromium, Apache and an OpenID provider"),
+        .read("Tests/HTTP/Browser/run trial", since: "installs Chromium"),
         .read("Tests/HTTP/try-csharp", since: "installs .NET"),
         .read("Tests/Fuzz/run csv 60", since: fuzzing),
         .read("Tests/Fuzz/run all 60", since: fuzzing),

@@ -1,0 +1,28 @@
+"""The owner follows its link of `kho start --stewards`, and gives one commune's records without the names."""
+
+import re
+
+from office.person import Person
+from rig import Rig, check
+
+with Rig() as rig:
+    _, printed = rig.start_kho("--stewards")
+    owner, consumer = re.findall(r"http://\S+/en/", printed)
+    person = Person(rig.browser())
+    person.browser.open(owner)
+    check("one request waits", person.browser.driver.title.startswith("(1) "))
+    person.look("trial-home")
+    person.enter(".datasets a")
+    person.follow("/approve")
+    person.tick("field", "ho_ten")
+    person.type("#new", "X")
+    person.press("add")
+    person.tick("c0-is", "X1")
+    person.type("#reason", "A budget needs no names.")
+    person.press("check")
+    check("the check page counts the records", "68 of 240 records" in person.read(".effect"))
+    person.look("trial-check")
+    person.press("commit")
+    person.browser.open(consumer)
+    check("the commune sees the answer", person.browser.texts(".tag"), ["In force"])
+    check("no cookie goes to the machine's other ports", person.browser.driver.get_cookies(), [])
