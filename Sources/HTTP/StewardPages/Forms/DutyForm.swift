@@ -34,7 +34,7 @@ struct DutyForm: Form {
         var parts: [HTML] = ["<p>\(effect)</p>\n"]
         if verb == .review {
             let advice: String = say(
-                "If something below is wrong, ask the repository's administrator to correct it first.")
+                "If something below is wrong, ask the data centre to correct it first.")
             parts.append("<p>\(advice)</p>\(Markup.quotation(dataset.description(in: visit.language)))")
             parts.append("<p><b>\(words.sharing(dataset))</b></p>\(words.fieldTable(key: dataset.key, dataset.fields))")
         }

@@ -35,7 +35,7 @@ struct PauseForm: Form {
 
     var obstacle: String? {
         if pending?.announced.isBySteward == false {
-            return say("An administrator has announced this pause, and only an administrator can change it.")
+            return say("The data centre has announced this pause, and only it can change it.")
         }
         return agreement.flatMap { words.obstacle($0, unless: ["approved", "suspended"]) }
     }

@@ -13,7 +13,7 @@ struct ProposalForm: Form {
     private static let wholeAgency: String = "*"
 
     var subject: FormSubject { FormSubject(dataset, in: .catalogue, words) }
-    var title: String { say("Request this data") }
+    var title: String { say("Ask for this data") }
 
     var obstacle: String? {
         dataset.owner == visit.agency.code ? say("Your agency owns this dataset, and needs no agreement.") : nil
@@ -80,9 +80,9 @@ struct ProposalForm: Form {
             words.fieldTable(key: dataset.key, dataset.fields.filter { ticked.contains($0.name) }),
             Markup.facts([
                 (say("Used by"), consumers.first { $0.code == data["consumer"] }?.name),
-                (say("Ways of use"), words.actions(data[all: "action"])),
-                (say("Last day"), Typed.day(data["until"]).map { words.day($0) } ?? say("no last day")),
-                (say("Official letter"), answers.request.filled("reference")),
+                (say("Actions"), words.actions(data[all: "action"])),
+                (say("Last day"), Typed.day(data["until"]).map { words.day($0) } ?? say("No last day")),
+                (say("Letter"), answers.request.filled("reference")),
             ]),
         ]
         if preview.text("effect") == "unchanged" {

@@ -53,9 +53,9 @@ struct ApprovalCheck {
             let all: String = words.say("The whole agency: all its systems, also future ones")
             add(words.say("Used by"), "\(all)")
         }
-        add(words.say("Ways of use"), "\(words.actions(after.actions))")
+        add(words.say("Actions"), "\(words.actions(after.actions))")
         if let from = after.from { add(words.say("First day"), "\(words.start(from))") }
-        let last: String = after.until.map { words.end($0) } ?? words.say("no last day")
+        let last: String = after.until.map { words.end($0) } ?? words.say("No last day")
         add(words.say("Last day"), "\(last)")
         if let limit = after.recordsADay { add(words.say("Daily limit"), "\(words.number(UInt64(clamping: limit)))") }
         if !withheldFields.isEmpty { add(words.say("Fields not given"), "\(isolated: records.titles(withheldFields))") }

@@ -71,7 +71,7 @@ struct ApprovalForm: Form {
         guard narrowsActions else {
             let hint: String = say(
                 """
-                These cannot be unticked until the administrator upgrades the repository. If they are too many, \
+                These cannot be unticked until the data centre upgrades the repository. If they are too many, \
                 refuse and ask for a new request.
                 """)
             return controls.group(

@@ -17,7 +17,7 @@ struct ResumptionForm: Form {
     var obstacle: String? {
         if let text = words.obstacle(agreement, unless: ["suspended"]) { return text }
         guard agreement.suspended?.isBySteward == true else {
-            return say("An administrator has suspended this agreement, and only an administrator can resume it.")
+            return say("The data centre has suspended this agreement, and only it can resume it.")
         }
         return words.obstacle(ofTerm: agreement)
     }
