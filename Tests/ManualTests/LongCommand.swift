@@ -50,6 +50,7 @@ struct LongCommand {
         .choosing(
             "importsFill",
             after: "KHO_FULL_MIB=2048 KHO_TESTED_BIN=$PWD/.build-release/release KHO_TESTS=ProcessTests "),
+        .choosing("RandomApprovalTests", after: "KHO_APPROVALS=1000 "),
         .choosing("ReferenceTests"),
         .choosing("NonInterferenceTests"),
         .choosing("DecisionTests"),
