@@ -1061,7 +1061,7 @@ class _Batch:
 _U16, _U32, _U8_U16 = struct.Struct(">H"), struct.Struct(">I"), struct.Struct(">BH")
 
 
-def _counted(data: bytes, grouped: bool) -> tuple[_Info, int, bytes, list[tuple[str | bool | None, int]]]:
+def _counted(data: bytes, grouped: bool) -> tuple[_Info, int, bytes, list[tuple[Any, int]]]:
     """COUNTED: info, records, token, and the groups if they were asked for and the step has found any."""
     body = _Body(data)
     info, records, token = _Info.decoded(body.take(_Info.SIZE)), body.number(8), body.bytes16()
@@ -1069,12 +1069,17 @@ def _counted(data: bytes, grouped: bool) -> tuple[_Info, int, bytes, list[tuple[
     return info, records, token, [(_group_value(body), body.number(8)) for _ in range(count)]
 
 
-def _group_value(body: _Body) -> str | bool | None:
+def _group_value(body: _Body) -> str | int | datetime.date | None:
     kind, length = body.number(1), body.signed(4)
     if length == -1:
         return None
     if kind == _KINDS.index("bool") and length == 1:
         return body.truth()
+    if kind == _KINDS.index("int64") and length == 8:
+        return body.signed(8)
+    if kind == _KINDS.index("date") and length == 4:
+        with contextlib.suppress(ValueError, OverflowError):
+            return _read_date(body.take(4))
     if kind == _KINDS.index("string") and length >= 0:
         with contextlib.suppress(UnicodeDecodeError):
             return body.take(length).decode()
@@ -1861,7 +1866,7 @@ class _Known:
 
 _Answer = TypeVar("_Answer")
 #: The records of a count, and those of each group.
-_Tally = tuple[int, dict[str | bool | None, int]]
+_Tally = tuple[int, dict[Any, int]]
 
 
 class _Reading:
@@ -2032,14 +2037,15 @@ class Caller:
         where: str = "",
         max_age: float | None = None,
         deadline: float | None = None,
-    ) -> dict[str | bool | None, int]:
+    ) -> dict[Any, int]:
         """`count` for each value of a field: a bool, or one with a code list that the caller sees. The values ascend,
-        None first. Records that withhold the field are left out, and so are values that no record has."""
+        None first. Records that withhold the field are left out, and so are values that no record has. With the right
+        to scan, any string, int64 or date that is not personal will do too, up to 1,000 values."""
         group = _column(field)
         if not group:
             raise Invalid("name the field to count by")
         sums = self._count(dataset, _selection(prefix, start, stop, where), where, group, max_age, deadline)[1]
-        return dict(sorted(sums.items(), key=lambda each: (each[0] is not None, str(each[0]))))
+        return dict(sorted(sums.items(), key=lambda each: (each[0] is not None, each[0])))
 
     def _count(
         self, code: str, selection: bytes, where: str, group: bytes, max_age: float | None, deadline: float | None
@@ -2049,7 +2055,7 @@ class Caller:
 
         def ask(known: _Known) -> tuple[_Tally, _Info]:
             head = _preamble(known.dataset.number, max_age, None, self._context) + selection
-            sums: dict[str | bool | None, int] = {}
+            sums: dict[Any, int] = {}
             token, total = b"", 0
             while True:
                 try:
@@ -2090,9 +2096,9 @@ class Caller:
         """The records that `count` counts, in the order of their keys, as they are asked for. Goes on at another node
         when its own fails, and by the new names and rights when the catalogue changes.
 
-        `order` is one column in place of the key, as `"licence_date DESC"` or `"fold(owner)"`. It needs an index: see
-        `Dataset.orders`. None is lowest, and records that withhold the field are left out. Such a scan fails with the
-        number 3004 if the dataset's fields or the caller's rights change after its first record."""
+        `order` is one column in place of the key, as `"licence_date DESC"` or `"fold(owner)"`. Over 100,000 records
+        need an index: see `Dataset.orders`. None is lowest, and records that withhold the field are left out. Such a
+        scan fails with the number 3004 if the dataset's fields or the caller's rights change after its first record."""
         if limit is not None and not 0 <= limit < 1 << 32:
             raise Invalid("a limit is a number from 0 to 4294967295")
         selection = functools.partial(_selection, prefix, start, stop, where)

@@ -72,7 +72,7 @@ extension OpenAPIDocument {
         let number: Document = ["type": "integer", "format": "int64"]
         let group: Document = [
             "type": "object", "required": ["count"],
-            "properties": ["value": ["description": "A code, a truth value or null"], "count": number],
+            "properties": ["value": ["description": "The field's value, as in a record, or null"], "count": number],
         ]
         let groups: Document = [
             "type": "array", "items": group, "description": "Only with `by`; ascending by value, null first.",
@@ -80,7 +80,9 @@ extension OpenAPIDocument {
         let answer: Document = [
             "type": "object", "required": ["count"], "properties": ["count": number, "groups": groups],
         ]
-        let by = groupName.map { Self.parameter("by", "Count for each value of this field", $0) }
+        let by = groupName.map {
+            Self.parameter("by", "Count for each value of this field; at most 1,000 without a code list", $0)
+        }
         let parameters = [Self.condition, Self.prefix] + [by].compactMap { $0 }
         let response = Self.read(Self.answer("The number", "application/json", answer))
         return [
@@ -162,7 +164,7 @@ extension OpenAPIDocument {
     /// The name of a field that records can be counted by; nil if there is none.
     private var groupName: Document? {
         guard code != Self.anyCode else { return ["type": "string"] }
-        let names = readable.filter { $0.kind == .bool || $0.codeList != nil }.map { Document.string($0.name) }
+        let names = readable.filter { $0.makesGroups(mayScan: actions.scan) }.map { Document.string($0.name) }
         return names.isEmpty ? nil : ["type": "string", "enum": .array(names)]
     }
 
@@ -251,7 +253,7 @@ extension OpenAPIDocument {
         "after", "Only keys after this one; with order, the token that `next` of the page before has", keyOrToken)
     private static let column: Document = ["type": "string", "maxLength": .int(Int64(Limits.nameBytes))]
     private static let order = parameter(
-        "order", "One column in place of the key: licence_date DESC, fold(owner). The dataset's `orders` lists some",
+        "order", "A field or the key: licence_date DESC, fold(owner). Over 100,000 records need an index: see `orders`",
         column)
     private static let selection = [condition, prefix, chosen, after]
     private static let limit = parameter("limit", "Records at most", most)

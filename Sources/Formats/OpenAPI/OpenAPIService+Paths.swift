@@ -48,7 +48,9 @@ extension OpenAPIService {
                 "keyTitle": described("The key's heading for people, if it has one"), "class": text,
                 "actions": ["type": "array", "items": text, "description": "What the caller may do"],
                 "changes": ["type": "boolean", "description": "The dataset keeps its changes; missing if it does not"],
-                "orders": ["type": "array", "items": text, "description": "What `order` takes without `where`"],
+                "orders": [
+                    "type": "array", "items": text, "description": "Orders that an index serves without `where`",
+                ],
                 "pause": [
                     "type": "object", "properties": ["from": text, "until": text, "reason": text],
                     "description": "An announced or current pause, in which requests for records get KHO-2005",

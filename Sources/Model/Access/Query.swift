@@ -8,18 +8,23 @@ package struct Query: Sendable {
     package struct Order: Sendable {
         package let column: Column
         package let isDescending: Bool
+
+        /// Whether the column is the key, which then descends. Ascending keys need no order.
+        package var isByKey: Bool { column.field == KeyColumn.id }
     }
 
     /// Why a request is not a valid query. It repeats nothing of the request.
     package struct Failure: Error, Sendable {
-        /// The group's field is visible, but has neither truth values nor a code list that the caller sees.
+        /// The group's field is visible, but the caller cannot count by it.
         package var isUnfitGroup = false
         /// The position of the error in the filter.
         package var position: Int?
         package let message: String
     }
 
-    package let action: Actions
+    /// The action whose grants show the records.
+    package private(set) var action: Actions
+    package let isCount: Bool
     package private(set) var filter: Condition?
     /// Nil unless the filter names the key.
     package private(set) var keys: KeyTerms?
@@ -35,26 +40,47 @@ package struct Query: Sendable {
         _ action: Actions, filter: String, order: String = "", group: String = "", through plan: AccessPlan,
         seesList: (DatasetID) -> Bool = { _ in false }
     ) throws(Failure) {
-        self.action = action
+        (self.action, isCount) = (action, action == .count)
         if !filter.isEmpty { self.filter = try Self.filter(filter, plan) }
         keys = self.filter.flatMap { KeyTerms($0) }
         if !order.isEmpty { self.order = try Self.order(order, plan) }
         guard !group.isEmpty else { return }
         guard let field = plan.schema.field(named: group) else { throw Failure(message: Self.unknownField) }
-        guard field.kind == .bool || field.kind == .string && field.codeList.map(seesList) == true else {
+        self.group = field.id
+        if field.kind == .bool || field.kind == .string && field.codeList.map(seesList) == true { return }
+        guard field.groupsByValues else {
             throw Failure(
                 isUnfitGroup: true,
-                message: "only a truth value, or a field with a code list that the caller sees, can make groups")
+                message: "groups need a bool, a field with a code list, or a string, int64 or date that is not personal"
+            )
         }
-        self.group = field.id
+        guard plan.grants.contains(where: { $0.actions.contains(.scan) && $0.fields.contains(field.id) }) else {
+            throw Failure(isUnfitGroup: true, message: "groups without a code list need the right to scan the field")
+        }
+        self.action = .scan
     }
 
-    init(scanning filter: Condition) { (action, self.filter) = (.scan, filter) }
+    init(scanning filter: Condition) { (action, isCount, self.filter) = (.scan, false, filter) }
 
-    init(orderedBy column: Column) { (action, order) = (.scan, Order(column: column, isDescending: false)) }
+    init(orderedBy column: Column) {
+        (action, isCount, order) = (.scan, false, Order(column: column, isDescending: false))
+    }
+
+    /// Whether it counts by a field without a code list. That hands out values, so it reads as a scan does.
+    package var groupsByValues: Bool { isCount && action == .scan }
+
+    /// The same selection in key order, with the records that withhold the order's field.
+    package var unordered: Query {
+        var query: Query = self
+        query.order = nil
+        return query
+    }
 
     /// The field of the order or the group. Records that withhold it are left out.
-    package var arrangedBy: FieldID? { order?.column.field ?? group }
+    package var arrangedBy: FieldID? {
+        guard let order else { return group }
+        return order.isByKey ? nil : order.column.field
+    }
 
     /// Every field that it names.
     package var fields: FieldMask {
@@ -82,14 +108,20 @@ package struct Query: Sendable {
         }
     }
 
-    /// Parses `column`, `column ASC` or `column DESC`, the words in either case.
-    private static func order(_ text: String, _ plan: AccessPlan) throws(Failure) -> Order {
+    /// Parses `column`, `column ASC` or `column DESC`, the words in either case. Returns nil for ascending keys.
+    private static func order(_ text: String, _ plan: AccessPlan) throws(Failure) -> Order? {
         var words = Array(text.utf8).split(separator: 0x20)
         let last = words.count > 1 ? words[words.count - 1].map { $0 | 0x20 } : []
         let isDescending = last.elementsEqual("desc".utf8)
         if isDescending || last.elementsEqual("asc".utf8) { words.removeLast() }
         let (name, isFolded) = Column.parts(of: String(decoding: Array(words.joined(separator: [0x20])), as: UTF8.self))
-        guard let field = plan.schema.field(named: name) else { throw Failure(message: unknownField) }
+        guard let field = plan.schema.field(named: name) else {
+            guard KeyColumn.resolve(name, keyName: plan.keyName, beside: plan.withoutPauses.schema) != nil else {
+                throw Failure(message: unknownField)
+            }
+            guard !isFolded else { throw Failure(message: "an order cannot fold the key") }
+            return isDescending ? Order(column: Column(KeyColumn.id), isDescending: true) : nil
+        }
         guard !isFolded || field.kind == .string else { throw Failure(message: "only a string can be folded") }
         return Order(column: Column(field.id, folding: isFolded ? plan.folding : nil), isDescending: isDescending)
     }
@@ -107,8 +139,7 @@ extension MaskedRecord {
     @inline(__always)
     package func answers(_ query: borrowing Query, foldedBytes: inout Int) -> Bool {
         if let field = query.arrangedBy, !mask.contains(field) { return false }
-        return query.filter.map { $0.evaluate(record, key: key, shown: mask, foldedBytes: &foldedBytes) == .true }
-            ?? true
+        return query.filter.map { fulfils($0, foldedBytes: &foldedBytes) } ?? true
     }
 
     /// Calls with the content of a field's value; with nil if it is null or not shown.

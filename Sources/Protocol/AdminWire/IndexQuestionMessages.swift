@@ -28,6 +28,8 @@ package struct IndexExplanation: AdminObject {
     package var indexes: [Index] = []
     /// The columns of an index that would be permitted, if none is.
     package var needs: [String] = []
+    /// Whether each batch is sorted because no index serves the order.
+    package var sorts: Bool = false
 
     package init() {}
 
@@ -37,6 +39,7 @@ package struct IndexExplanation: AdminObject {
         coder.required("refused", &refusal)
         coder.required("indexes", &indexes)
         coder.required("needs", &needs)
+        coder.flag("sorts", &sorts)
     }
 
     /// Whether one index may serve the query, and why.

@@ -44,7 +44,7 @@ package struct Count: WireMessage {
 package struct Counted: WireMessage {
     /// The records of this step that have one value.
     package struct Group: Equatable, Sendable {
-        /// A truth value, a string or null. Null has the kind 0 and the length -1.
+        /// A bool, string, int64, date or null. Null has the kind 0 and the length -1.
         package var value: Value
         package var records: UInt64
 
@@ -74,6 +74,9 @@ package struct Counted: WireMessage {
             switch group.value {
             case let .bool(value): out.write32([value ? UInt8(1) : 0])
             case let .string(text): out.write32(text)
+            case .int64, .date:
+                out.write(UInt32(group.value.kind == .date ? 4 : 8))
+                group.value.encodeContent(into: &out)
             default: out.write(UInt32.max)
             }
             out.write(group.records)
@@ -93,6 +96,10 @@ package struct Counted: WireMessage {
                 value = .null
             } else if kind == .bool, length == 1 {
                 value = .bool(try reader.readBool())
+            } else if kind == .int64, length == 8 {
+                value = .int64(try reader.readInt64())
+            } else if kind == .date, length == 4 {
+                value = .date(CalendarDate(day: try reader.readInt32()))
             } else if kind == .string, let text = String(validating: try reader.copiedBytes(Int(length)), as: UTF8.self)
             {
                 value = .string(text)
@@ -102,4 +109,11 @@ package struct Counted: WireMessage {
             groups.append(Group(value: value, records: try reader.readUInt64()))
         }
     }
+}
+
+extension WireError {
+    /// A count by a field without a code list has met `Limits.valueGroups` or `Limits.valueGroupBytes`.
+    package static let tooManyValues: WireError = WireError(
+        .invalidRequest,
+        detail: "the field has over \(Limits.valueGroups) values, or over 1 MiB of them: narrow the filter")
 }

@@ -175,7 +175,7 @@ extension WireError {
         return error
     }()
 
-    /// `NO_INDEX`, 3009: the order needs an index that the caller may use. Its `code` is `invalidRequest`.
+    /// `NO_INDEX`, 3009: no index serves the order, and the selection is too large to sort. Its `code` is `invalidRequest`.
     public static let noIndex: WireError = {
         var error = WireError(.invalidRequest)
         error.number = 3009

@@ -114,7 +114,7 @@ final class DisclosureBatch {
             add("to", String(decoding: selection.to ?? [], as: UTF8.self))
         }
         add("filter", selection.filter)
-        add(read.operation == .count ? "group" : "order", arrangement)
+        add(read.operation == .scan ? "order" : "group", arrangement)
         if let subject {
             let persons: [String?] = subject.persons.allSatisfy { $0 == nil } ? [] : subject.persons
             lines.add(keys: TextList(subject.keys), persons: TextList(persons), to: line.number)

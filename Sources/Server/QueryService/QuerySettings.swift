@@ -41,6 +41,8 @@ package struct QuerySettings: Sendable {
     package var wallClock: @Sendable () -> Int64 = { WallClock.now() }
     /// Milliseconds after which a scan's batch that is not full, or a count that is not complete, is answered as it is.
     package var stepMilliseconds: Double = 250
+    /// Visible records, and milliseconds of its own steps, within which a batch is sorted without an index.
+    var sortedRecords: Int = Limits.sortedRecords, sortMilliseconds: Int = Limits.sortMilliseconds
     /// Records that one step of a scan or a count examines before others on the loop are served.
     package var examinedMax = Limits.scanExaminedRecords
     /// Milliseconds of requests that an event loop answers before it reads its sockets again.

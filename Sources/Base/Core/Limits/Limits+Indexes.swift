@@ -14,4 +14,16 @@ extension Limits {
     package static let indexRanges = 1_024
     /// Groups in one answer to COUNT.
     package static let countGroups = 16_384
+    /// Values beside null in one answer to COUNT by a field without a code list.
+    package static let valueGroups: Int = 1_000
+    /// Bytes of those values, which a node holds between the steps of the count.
+    package static let valueGroupBytes: Int = 1 << 20
+    /// Visible records that a batch of an ordered scan reads without an index. Each batch reads them all again.
+    package static let sortedRecords: Int = 100_000
+    /// The time that an event loop spends on such a batch. It bounds hidden records and reads from the disk.
+    package static let sortMilliseconds: Int = 2_000
+    /// Bytes of an index's longest column: a marker, the text, another marker and a hash.
+    package static let indexColumnBytes: Int = indexTextBytes + 18
+    /// Bytes of a key that a page token holds beside such a column.
+    package static let sortedKeyBytes: Int = recordKeyBytes - indexColumnBytes
 }

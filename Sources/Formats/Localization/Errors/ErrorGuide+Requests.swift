@@ -218,6 +218,7 @@ extension ErrorGuide {
         Entry(
             3009, "no index serves this order",
             causes: [
+                "Without an index a node sorts at most 100,000 records, within 2 s, with keys of up to 393 bytes.",
                 "No index of the dataset ends in this column, or it is still being built.",
                 "The filter does not give a value to each column before it in the index.",
                 "The index also holds records or values that you may not see.",
@@ -228,8 +229,8 @@ extension ErrorGuide {
             ],
             hint: "leave out --order; kho index explain shows an administrator the reason",
             overHTTP: """
-                Choose one of the “orders” of GET /v1/datasets/{dataset}, or leave out “order”. Another order \
-                needs an index, and a new index serves only when it is built.
+                Choose one of the “orders” of GET /v1/datasets/{dataset}, narrow “prefix”, or leave out “order”. \
+                A new index serves only when it is built.
                 """),
         Entry(
             3010, "another record has this value, which must be unique",

@@ -4,13 +4,23 @@ import Records
 
 // A caller's `order` and `by`. A hidden field is an unknown one, since the view has only what the caller sees.
 extension DatasetView {
-    /// Throws unless the order is empty or names a field. The node judges the rest.
+    /// Throws unless the order is empty or names a field or the key. The node judges the rest.
     func check(order: String) throws(Problem) {
         guard !order.isEmpty else { return }
         let name = Records.Column.fieldName(inOrder: order)
-        guard description.schema.field(named: name) == nil else { return }
+        guard description.schema.field(named: name) == nil, name != keyColumn else { return }
         throw pause(ofField: name)
             ?? Problem(.invalidCondition, detail: "order: \(unknown(field: name)); \(Self.orderForm)")
+    }
+
+    private var keyColumn: String { KeyColumn.name(description.keyName, beside: description.schemaWithPausedFields) }
+
+    /// Whether a node may have to sort each batch of this order.
+    func maySort(by order: String) -> Bool {
+        guard !order.isEmpty else { return false }
+        let (name, isFolded, isDescending) = Records.Column.parts(ofOrder: order)
+        guard let field = description.schema.field(named: name) else { return isDescending }
+        return description.summary?.orders.contains(Records.Column(field.id, isFolded: isFolded).text(name)) != true
     }
 
     /// Throws unless the name is empty or that of a field by which the caller can count.
@@ -22,20 +32,25 @@ extension DatasetView {
         guard !description.groupFields.contains(field) else { return }
         let names = description.groupFields.map(\.name).joined(separator: ", ")
         throw .invalid(
-            "by must be a bool or a field with a code list; "
+            "by must be a bool, a field with a code list, or a string, int64 or date that you may scan and that is "
+                + "not personal; "
                 + (names.isEmpty ? "this dataset has none: count with where" : "here: \(names)"))
     }
 
     /// A node's refusal of a page, with advice.
-    func explained(_ problem: Problem, of query: PageQuery) -> Problem {
+    ///
+    /// - Parameter error: from which the problem was made.
+    func explained(_ problem: Problem, _ error: KhoError, of query: PageQuery) -> Problem {
         var problem = explained(problem, filter: query.condition)
         guard !query.order.isEmpty, problem.detail == nil else { return problem }
         switch problem.number {
         case WireError.noIndex.number:
             let orders = (description.summary?.orders ?? []).joined(separator: ", ")
-            problem.detail =
+            let advice: String =
                 (orders.isEmpty ? "leave out order" : "order by one of \(orders)")
-                + "; another order needs an index, and a new index serves only when it is built"
+                + "; a new index serves only when it is built"
+            problem.detail =
+                (error.reason.map { "\($0); " } ?? "") + advice
         case ErrorCode.invalidToken.rawValue: return .wrongPageToken
         case ErrorCode.invalidCondition.rawValue, ErrorCode.invalidRequest.rawValue: problem.detail = Self.orderForm
         default: break
@@ -44,7 +59,15 @@ extension DatasetView {
     }
 
     private static let orderForm =
-        "order is one field, or fold(field) of a string, and may end in DESC; leave it out for the order of keys"
+        "order is one field, fold(field) of a string, or the key, and may end in DESC"
+}
+
+extension KhoError {
+    /// Why the node refuses an order or a group; nil for other errors, and if it does not say.
+    var reason: String? {
+        guard case let .node(error) = self, error.code == .invalidRequest, !error.detail.isEmpty else { return nil }
+        return error.detail
+    }
 }
 
 extension Problem {

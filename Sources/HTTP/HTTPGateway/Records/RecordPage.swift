@@ -46,7 +46,7 @@ extension Caller {
                 let rows: [ScanBatch.Row]?
                 do throws(KhoError) { rows = try await batches.next() } catch {
                     guard error.isLimitReached, page.count > 0 else {
-                        throw view.explained(self.problem(error, view), of: query).disclosing(page.disclosure)
+                        throw view.explained(self.problem(error, view), error, of: query).disclosing(page.disclosure)
                     }
                     goesOn = true
                     break
@@ -67,9 +67,10 @@ extension Caller {
                 if batches.token.isEmpty { break }
                 if page.count == asked {
                     // A read past a page that was logged could be logged and charged too: keys may be personal, which
-                    // no description says. An empty last page costs less.
+                    // no description says. An empty last page costs less. A sort is not repeated either: a
+                    // sorted batch has a token only if records follow.
                     goesOn = true
-                    if page.disclosure == 0 {
+                    if page.disclosure == 0, !view.maySort(by: query.order) {
                         goesOn = await self.mayHaveMore(
                             view, selection, query.order, options, after: last, batches.token, until: end)
                     }

@@ -28,6 +28,8 @@ extension JSONText {
             switch group.value {
             case .bool(let value): bool(value)
             case .string(let code): string(code)
+            case .int64(let number): int(number)
+            case .date(let day): string(day.text)
             default: null()
             }
             member("count", group.records)
@@ -56,16 +58,21 @@ extension Caller {
         try view.check(group: group)
         let options = ReadOptions(consistency: consistency, context: context)
         let sent = view.forNode(selection)
+        let lacksList: Bool = view.description.schema.field(named: group)?.codeList == nil
         var tally = CountTally()
         repeat {
             do throws(KhoError) {
                 let step = try await countStep(
                     view.description.id, sent, group: group, tally.token, options, hasBegun: !tally.token.isEmpty)
                 tally.add(step)
+                // A node bounds the values of one step only.
+                if lacksList, tally.hasTooManyValues { throw KhoError.node(.tooManyValues) }
                 if tally.token.isEmpty { return tally }
             } catch {
                 guard tally.beginsAnew(after: error) else {
-                    throw view.explained(problem(error, view), filter: selection.filter).disclosing(tally.disclosure)
+                    var refusal: Problem = view.explained(problem(error, view), filter: selection.filter)
+                    if !group.isEmpty, refusal.detail == nil { refusal.detail = error.reason.map { "by: \($0)" } }
+                    throw refusal.disclosing(tally.disclosure)
                 }
             }
         } while MonotonicTime.now() < end

@@ -9,9 +9,9 @@ extension DatasetDescription {
         return schema.field(named: name) ?? KeyColumn.resolve(name, keyName: keyName, beside: schema)
     }
 
-    /// The fields by which this caller can count: truth values, and those with a code list that it sees.
+    /// The fields by which this caller can count.
     package var groupFields: [FieldDefinition] {
-        schema.fields.filter { ($0.kind == .bool || $0.codeList != nil) && !writeOnly.contains($0.id) }
+        schema.fields.filter { $0.makesGroups(mayScan: actions.contains(.scan)) && !writeOnly.contains($0.id) }
     }
 }
 
@@ -29,9 +29,14 @@ extension [FieldDefinition] {
 
 extension Column {
     /// The field's name in an order such as `licence_date DESC` or `fold(owner)`.
-    package static func fieldName(inOrder order: String) -> String {
+    package static func fieldName(inOrder order: String) -> String { parts(ofOrder: order).name }
+
+    /// The parts of such an order.
+    package static func parts(ofOrder order: String) -> (name: String, isFolded: Bool, isDescending: Bool) {
         var words = order.utf8.split(separator: UInt8(ascii: " ")).map { String(decoding: $0, as: UTF8.self) }
-        if words.count > 1, ["asc", "desc"].contains(words[words.count - 1].lowercased()) { words.removeLast() }
-        return parts(of: words.joined(separator: " ")).name
+        let last: String = words.count > 1 ? words[words.count - 1].lowercased() : ""
+        if last == "asc" || last == "desc" { words.removeLast() }
+        let (name, isFolded) = parts(of: words.joined(separator: " "))
+        return (name, isFolded, last == "desc")
     }
 }

@@ -4,7 +4,7 @@ import Wire
 
 /// The records that have one value in the field by which they were counted.
 public struct KhoGroup: Equatable, Sendable {
-    /// A `bool`, a code as a `string`, or `null`.
+    /// A `bool`, `string`, `int64`, `date` or `null`.
     public let value: Value
     /// The number of records, at least 1.
     public let records: Int
@@ -37,8 +37,22 @@ package struct CountTally: Sendable {
         token = step.token
         if disclosure == 0 { disclosure = step.info.disclosure }
         for group in step.groups {
-            let bytes: [UInt8] = group.value.text.map { [UInt8(1)] + Array($0.utf8) } ?? []
+            let bytes: [UInt8] = Self.sortKey(group.value)
             sums[bytes, default: Counted.Group(value: group.value, records: 0)].records &+= group.records
+        }
+    }
+
+    /// Whether the groups so far exceed what one answer may have for a field without a code list.
+    package var hasTooManyValues: Bool {
+        sums.keys.count { !$0.isEmpty } > Limits.valueGroups
+            || sums.keys.reduce(0) { $0 + $1.dropFirst().count } > Limits.valueGroupBytes
+    }
+
+    private static func sortKey(_ value: Value) -> [UInt8] {
+        switch value {
+        case let .int64(number): withUnsafeBytes(of: (number ^ Int64.min).bigEndian) { [UInt8]($0) }
+        case let .date(date): sortKey(.int64(Int64(date.day)))
+        default: value.text.map { [UInt8(1)] + Array($0.utf8) } ?? []
         }
     }
 
@@ -61,7 +75,8 @@ extension KhoClient {
     }
 
     /// `count` for each value of a field: a `bool`, or one with a code list that the caller sees. The groups ascend by
-    /// value, null first. Records that withhold the field are left out, and so are values that no record has.
+    /// value, null first. Records that withhold the field are left out, and so are values that no record has. With
+    /// the right to scan, any `string`, `int64` or `date` that is not personal will do too, up to 1,000 values.
     ///
     /// - Parameter field: its name, as in a filter.
     public func countBy(

@@ -1,8 +1,8 @@
 import Wire
 
 extension KhoError {
-    /// Whether no index that the caller may use serves the scan's order (`NO_INDEX`). `DatasetSummary.orders` lists the
-    /// orders that need no filter.
+    /// Whether no index that the caller may use serves the scan's order, and the node cannot sort the selection
+    /// (`NO_INDEX`). `DatasetSummary.orders` lists the orders that an index serves without a filter.
     public var isNoIndex: Bool {
         if case .node(let error) = self { error.number == WireError.noIndex.number } else { false }
     }

@@ -53,13 +53,18 @@ struct CountHandler {
                 .count, on: message.preamble.dataset, message.selection, group: message.group, exchange, view)
         else { return }
         let plan: AccessPlan = step.plan
+        if step.query.groupsByValues, step.group?.kind != .string, exchange.connection.features & Feature.questions == 0
+        {
+            throw .error(
+                WireError(.invalidRequest, detail: "this client cannot read groups by int64 or date: upgrade it"))
+        }
         let permit: CountPermit = try exchange.gate.admit(message, step.query, after: state.permit, through: plan, view)
         state.permit = permit
         var search: QueryPlan = try step.search(state.progress, view)
         let result: (tally: Tally, next: ReadView.Start?)?
         do throws(StoreError) { result = try count(&state, by: &search, step, view) } catch { throw .store(error) }
         guard let result else { return exchange.submit(.countStep(state), mustBeNewest: exchange.basis.isNewest) }
-        if message.token.isEmpty { plan.counts.requests += 1 }
+        if message.token.isEmpty, !result.tally.hasTooManyValues { plan.counts.requests += 1 }
         let info: ReplyInfo = exchange.info(view, plan.schema.version, with: state.basis)
         try exchange.gate.send(result.tally, permit: permit, next: result.next, info: info, through: plan, view)
         exchange.finish()
@@ -75,7 +80,7 @@ struct CountHandler {
         // The rest of the frame is for the header, the info and a token.
         let bytesMax: Int = exchange.connection.outbox.frameBytesMax - Limits.pageTokenBytes - 128
         var tally =
-            state.tally ?? Tally(groupedBy: step.query.group.flatMap { step.plan.schema.field($0) }, bytesMax: bytesMax)
+            state.tally ?? Tally(groupedBy: step.group, bytesMax: bytesMax, isByValues: step.query.groupsByValues)
         state.tally = tally
         var outcome = EntryOutcome.abandoned
         // Entries are not in key order: they cannot go on from a key, and would all be read for a few keys.
@@ -136,7 +141,7 @@ struct CountHandler {
         var count = fresh
         switch try advance(&count, in: view) {
         case .complete: return .complete(count.tally)
-        case .tooManyGroups: return .abandoned
+        case .tooManyGroups: return count.tally.hasTooManyValues ? .complete(count.tally) : .abandoned
         case .more: break
         }
         guard let slot = try exchange.loop.keptViews.keep(exchange.loop.store, at: exchange.settings.clock()) else {
@@ -164,7 +169,7 @@ struct CountHandler {
                 state.entries = (count, slot)
                 return .more
             }
-            if progress == .complete { outcome = .complete(count.tally) }
+            if progress == .complete || count.tally.hasTooManyValues { outcome = .complete(count.tally) }
         }
         slot.release()
         return outcome

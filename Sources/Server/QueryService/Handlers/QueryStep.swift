@@ -72,6 +72,9 @@ struct QueryStep {
         }
     }
 
+    /// The field by which a count groups.
+    var group: FieldDefinition? { query.group.flatMap { plan.schema.field($0) } }
+
     /// Plans the query.
     func search(_ progress: SearchProgress, _ view: borrowing ReadView) throws(ReadRefusal) -> QueryPlan {
         do throws(StoreError) {
@@ -110,7 +113,7 @@ struct QueryStep {
             guard records >= QueryMetrics.manyRecords else { return }
         }
         // No advice helps a query that has its index and many records, nor one that is by keys or about everything.
-        guard !search.paths.contains(where: { $0.covers(query) }),
+        guard query.keys?.sought == nil, !search.paths.contains(where: { $0.covers(query) }),
             !query.fields.isEmpty || !selection.hasKeys && plan.grants.allSatisfy({ $0.condition != nil }),
             let dataset = view.catalogue.dataset(plan.dataset)
         else { return }

@@ -46,17 +46,14 @@ struct ScanHandler {
         else { return }
         var search: QueryPlan = try step.search(scan.progress, view)
         let stepBegan: MonotonicTime = .now()
-        guard !search.lacksIndex else {
-            if let end = try step.endOfPauseOfIndex(view) { return exchange.refuse(step.plan, pausedUntil: end) }
-            step.note(search, &scan.progress, since: stepBegan, view)
-            throw .error(.noIndex)
-        }
         if isFirst, message.mayBePrepared {
             do throws(StoreError) { try view.prepare(search, filter: message.selection.filter) } catch {
                 throw .store(error)
             }
         }
         dropOutdatedRows(step.plan, view)
+        if search.lacksIndex { return try sort(step, &search, isFirst: isFirst, since: stepBegan, view) }
+        scan.sort.batch = nil
         let (start, began) = (scan.partial?.start ?? scan.position, scan.partial?.began ?? stepBegan)
         let info: ReplyInfo = exchange.info(view, step.plan.schema.version, with: scan.partial?.basis)
         let (isFull, isComplete) = try fill(by: &search, view)
@@ -73,12 +70,46 @@ struct ScanHandler {
         }
     }
 
+    /// Takes a step of a batch whose order no index serves. Time does not end such a batch: the next one would have to
+    /// read everything again.
+    @inline(never)
+    private func sort(
+        _ step: QueryStep, _ search: inout QueryPlan, isFirst: Bool, since stepBegan: MonotonicTime,
+        _ view: borrowing ReadView
+    ) throws(ReadRefusal) {
+        if let partial = scan.partial, step.isTooOld(partial.basis) {
+            restartBatch(partial)
+            return exchange.retryAfterBarrier()
+        }
+        let (start, began) = (scan.partial?.start ?? scan.position, scan.partial?.began ?? stepBegan)
+        let rows: Int = scan.limits(exchange).rows - scan.batch.count
+        let sort: BatchSort = scan.sort.batch ?? BatchSort(rows: rows, recordsMax: exchange.settings.sortedRecords)
+        (scan.sort.batch, search.sort) = (sort, sort)
+        let isFull: Bool = try fill(by: &search, view).isFull
+        scan.sort.milliseconds += MonotonicTime.now().milliseconds(since: stepBegan)
+        if !isBrief || search.effort.index != nil { step.note(search, &scan.progress, since: stepBegan, view) }
+        if isFirst, scan.message.mayBeLookup { exchange.connection.expectsLookups = false }
+        if let error = scan.sort.refusal(exchange.settings) {
+            scan.sort = ScanSort()
+            guard let end = try step.endOfPauseOfIndex(view) else { throw .error(error) }
+            return exchange.refuse(step.plan, pausedUntil: end)
+        }
+        try exchange.gate.checkProgress(of: scan.batch)
+        guard isFull || sort.isDrained else { return continueBatch(from: start, began: began, step.plan, view) }
+        let info: ReplyInfo = exchange.info(view, step.plan.schema.version, with: scan.partial?.basis)
+        try scan.send(isComplete: sort.isAtEnd && scan.batch.omission == nil, info, step.plan, exchange, view)
+    }
+
     /// Has the rows of earlier steps read again if the rights have changed since, or other data is personal now.
     private func dropOutdatedRows(_ plan: AccessPlan, _ view: borrowing ReadView) {
         guard let partial = scan.partial else { return }
+        if !partial.holds(in: view.state) { scan.sort.batch = nil }
         let hasOtherRights: Bool = !partial.holds(in: view.state) && partial.loggedRights != plan.rights
-        guard hasOtherRights || scan.batch.lacksLines(under: plan) else { return }
-        (scan.position, scan.partial) = (partial.start, nil)
+        if hasOtherRights || scan.batch.lacksLines(under: plan) { restartBatch(partial) }
+    }
+
+    private func restartBatch(_ partial: PartialBatch) {
+        (scan.position, scan.partial, scan.sort.batch) = (partial.start, nil, nil)
         scan.batch.removeAll()
     }
 

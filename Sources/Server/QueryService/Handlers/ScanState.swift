@@ -43,6 +43,7 @@ final class ScanState {
     private var remaining: Int?
     var position: ReadView.Start = .at([])
     var partial: PartialBatch?
+    var sort: ScanSort = ScanSort()
     var progress: SearchProgress = SearchProgress()
     /// When the next batch was asked for.
     private var askedAt: MonotonicTime = .now()
@@ -107,7 +108,7 @@ final class ScanState {
 
     /// Accounts for the batch that is about to be sent. Returns what it adds to the statistics.
     private func completeBatch() -> ReadCounts {
-        (partial, isStepping) = (nil, false)
+        (partial, sort, isStepping) = (nil, ScanSort(), false)
         remaining = remaining.map { $0 - batch.count }
         credit -= 1
         uncounted.records = UInt64(batch.count)

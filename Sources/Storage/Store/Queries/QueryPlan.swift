@@ -32,6 +32,11 @@ package struct QueryPlan {
     /// The keys that a prepared lookup has found. It has no paths then.
     var found: LookupBuffer?
 
+    /// Sorts the batch if the query lacks an index. It lasts for all steps of that batch.
+    package var sort: BatchSort?
+    /// In a sort's pass over the selection: the visible records that a scan of the dataset may still read.
+    var visibleLeft: Int?
+
     /// Entries within which an index must end to be used out of key order; 0 after an earlier step has lost that race.
     package var raceEntries = Limits.scanExaminedRecords
     /// Whether the dataset is read where no index serves. Otherwise the step ends without progress.

@@ -8,7 +8,8 @@ extension ReadView {
     /// status, no entry and no record. It is a COUNT if it has a group or the principal may not scan.
     ///
     /// Members: `dataset`; `action`; `refused`, the reason if the request would fail, else null; `indexes`, each with
-    /// `fields`, `permitted`, `ranges` and `because`; `needs`, the columns of an index that would serve better, if any.
+    /// `fields`, `permitted`, `ranges` and `because`; `needs`, the columns of an index that would serve better, if any;
+    /// `sorts`, whether each batch is sorted because no index serves the order.
     package func explainQuestion(
         principal: PrincipalID, dataset: DatasetID, filter: String, order: String, group: String
     ) throws(StoreError) -> Document {
@@ -20,11 +21,13 @@ extension ReadView {
         }
         let (found, what) = (plan(dataset), catalogue.dataset(dataset))
         let counts = order.isEmpty && (!group.isEmpty || found?.actions.intersection([.scan, .count]) == .count)
-        func document(refused: String?, _ indexes: [Document] = [], needs: [String] = []) -> Document {
+        func document(refused: String?, _ indexes: [Document] = [], needs: [String] = [], sorts: Bool = false)
+            -> Document
+        {
             [
                 "dataset": .string(what?.code ?? ""), "action": counts ? "count" : "scan",
                 "refused": refused.map { .string($0) } ?? .null, "indexes": .array(indexes),
-                "needs": .array(needs.map { .string($0) }),
+                "needs": .array(needs.map { .string($0) }), "sorts": .bool(sorts),
             ]
         }
         guard order.isEmpty || group.isEmpty else { return document(refused: "a question has an order or a group") }
@@ -37,22 +40,28 @@ extension ReadView {
                 plan($0)?.actions.isEmpty == false
             }
         } catch { return document(refused: error.message) }
+        if let order = query.order, !SortColumn(order, what.schema).kind.hasOrder {
+            return document(refused: "bytes and lists have no order")
+        }
         let planner = IndexPlanner(query, through: found, schema: what.schema)
-        var (rows, isServed, isCovered) = ([Document](), false, false)
+        let selector: IndexPlanner = IndexPlanner(query.unordered, through: found, schema: what.schema)
+        let sorts: Bool = try search(query, through: found).lacksIndex
+        var (rows, isCovered) = ([Document](), false)
         for index in what.indexes {
             let (result, isUsable) = (planner.path(through: index), try status(of: index).isUsable)
-            let path = try? result.get()
+            var path: IndexPath? = try? result.get()
+            var reason: String = Self.reason(result, isUsable: isUsable)
             isCovered = isCovered || path?.covers(query) == true
-            isServed = isServed || path != nil && isUsable
+            if sorts, isUsable, case let .success(selecting) = selector.path(through: index) {
+                (path, reason) = (selecting, "it finds the records, which are then sorted")
+            }
             rows.append([
                 "fields": .array(index.columns.map { .string($0.text(what.schema.field($0.field)?.name ?? "")) }),
                 "permitted": .bool(path != nil && isUsable), "ranges": path.map { .int(Int64($0.rangeCount)) } ?? .null,
-                "because": .string(Self.reason(result, isUsable: isUsable)),
+                "because": .string(reason),
             ])
         }
-        return document(
-            refused: isServed || order.isEmpty ? nil : "no index serves this order", rows,
-            needs: isCovered ? [] : planner.advice(for: what))
+        return document(refused: nil, rows, needs: isCovered ? [] : planner.advice(for: what), sorts: sorts)
     }
 
     private static func reason(_ result: Result<IndexPath, IndexPath.Obstacle>, isUsable: Bool) -> String {

@@ -10,26 +10,30 @@ extension ReadView {
     /// cost as much as `examinedMax` records of a scan. The records and their order do not depend on indexes.
     ///
     /// - Parameters:
-    ///   - search: of this snapshot. It must not lack the index for its order.
-    ///   - start: a key; with an order, empty for the beginning or the `lastKey` of an earlier step, which is then the
+    ///   - search: of this snapshot. It must have a `sort` if it lacks the index for its order.
+    ///   - start: empty for the beginning, or a key. With an order it is the `lastKey` of an earlier step: the
     ///     order's column and the key.
-    ///   - keys: of the selection. Without an order `start` is not below its `from`.
+    ///   - keys: of the selection. Without an order a key in `start` is not below its `from`.
     package func find(
         _ search: inout QueryPlan, from start: Start, keys: (from: [UInt8], to: [UInt8]?, prefix: [UInt8]),
         examinedMax: Int, _ body: Found
     ) throws(StoreError) -> ScanEnd {
         Self.check(search.plan, state.policyIndex)
         if let found = search.found { return try read(found, &search, body) }
-        invariant(!search.lacksIndex, "an order without an index")
         let query = search.query
         var (keys, start) = (keys, start)
         if let terms = query.keys { (keys.from, keys.to) = terms.narrowing(from: keys.from, to: keys.to) }
         if let order = query.order {
+            if search.lacksIndex {
+                guard let sort = search.sort else { unreachable("an order has neither an index nor a sort") }
+                return try sort.step(&search, order, from: start, keys: keys, examinedMax: examinedMax, in: self, body)
+            }
             var ranges = EntryRange.all(of: search.paths[0], isOrdered: true)
             for slot in ranges.indices { ranges[slot].resume(start, backwards: order.isDescending) }
             let keys = KeyRange(from: keys.from, to: keys.to, prefix: keys.prefix)
             return try merge(ranges, of: search.paths[0], keys, &search, examinedMax: examinedMax, body)
         }
+        if case let .at(key) = start, key.isEmpty { start = .at(keys.from) }
         if let terms = query.keys {
             if start.first.lexicographicallyPrecedes(keys.from) { start = .at(keys.from) }
             if let sought = terms.sought {
@@ -51,6 +55,10 @@ extension ReadView {
             }
         }
         guard search.readsDataset else { return ScanEnd(lastKey: nil, isComplete: false) }
+        if search.visibleLeft != nil {
+            return try scanCounting(
+                &search, from: start, to: keys.to, prefix: keys.prefix, examinedMax: examinedMax, body)
+        }
         return try scanDataset(search, from: start, to: keys.to, prefix: keys.prefix, examinedMax: examinedMax, body)
     }
 
@@ -177,10 +185,14 @@ extension ReadView.Start {
 extension EntryRange {
     /// Leaves out the entries that come before a position in this direction.
     fileprivate mutating func resume(_ start: ReadView.Start, backwards: Bool) {
+        // A sort's position may have a longer key than any entry. Its rest decides nothing, and LMDB would refuse it.
+        let most: Int = Limits.indexColumnBytes + Limits.indexedKeyBytes + 1
         switch start {
         case .at([]): break
-        case let .at(position): if backwards { end(before: position + [0]) } else { begin(at: position) }
-        case let .after(position): if backwards { end(before: position) } else { begin(at: position + [0]) }
+        case let .at(position):
+            if backwards { end(before: (position + [0]).prefix(most)) } else { begin(at: position.prefix(most)) }
+        case let .after(position):
+            if backwards { end(before: position.prefix(most)) } else { begin(at: (position + [0]).prefix(most)) }
         }
     }
 }

@@ -15,24 +15,35 @@ package struct Tally {
     /// The groups, ascending by value, null first.
     private var found: [Group] = []
     private var bytesLeft: Int
+    /// What is left of `Limits.valueGroups` and `Limits.valueGroupBytes`, if they apply.
+    private var valuesLeft: (count: Int, bytes: Int)
+    /// Inverts the sign bit of a number's first byte, so that contents compare as their values do.
+    private let signBit: UInt8
+    /// Whether a record was not counted because of `valuesLeft`.
+    package private(set) var hasTooManyValues: Bool = false
 
     /// What a group takes in a frame beside its content.
     private static let groupBytes = 13
 
     /// - Parameters:
-    ///   - field: a bool or a string; nil for no groups.
+    ///   - field: a bool, string, int64 or date; nil for no groups.
     ///   - bytesMax: of all groups in a frame.
-    package init(groupedBy field: FieldDefinition?, bytesMax: Int) { (self.field, bytesLeft) = (field, bytesMax) }
+    ///   - isByValues: `Query.groupsByValues`.
+    package init(groupedBy field: FieldDefinition?, bytesMax: Int, isByValues: Bool = false) {
+        (self.field, bytesLeft) = (field, bytesMax)
+        valuesLeft = isByValues ? (Limits.valueGroups, Limits.valueGroupBytes) : (Int.max, Int.max)
+        signBit = field?.kind == .int64 || field?.kind == .date ? 0x80 : 0
+    }
 
     /// The groups, ascending by value, null first.
-    package var groups: [(value: Value, records: UInt64)] {
-        found.map { group in
-            guard let content = group.content else { return (.null, group.records) }
-            return (
-                field?.kind == .bool ? .bool(content != [0]) : .string(String(decoding: content, as: UTF8.self)),
-                group.records
-            )
-        }
+    package var groups: [(value: Value, records: UInt64)] { found.map { (value(of: $0.content), $0.records) } }
+
+    private func value(of content: [UInt8]?) -> Value {
+        guard let content, let kind = field?.kind else { return .null }
+        if kind == .string { return .string(String(decoding: content, as: UTF8.self)) }
+        let number: Int64 = content.reduce(0) { $0 << 8 | Int64($1) }
+        if kind == .date { return .date(CalendarDate(day: Int32(truncatingIfNeeded: number))) }
+        return kind == .bool ? .bool(number != 0) : .int64(number)
     }
 
     /// Counts a record that shows the group's field. False, and nothing is counted, if there is no space for its group.
@@ -62,6 +73,8 @@ package struct Tally {
     mutating func position(of value: Value) -> Int? {
         switch value {
         case let .bool(flag): withUnsafeBytes(of: UInt8(flag ? 1 : 0)) { position(ofContent: $0) }
+        case let .int64(number): withUnsafeBytes(of: number.bigEndian) { position(ofContent: $0) }
+        case let .date(date): withUnsafeBytes(of: date.day.bigEndian) { position(ofContent: $0) }
         case var .string(text): text.withUTF8 { position(ofContent: UnsafeRawBufferPointer($0)) }
         default: position(ofContent: nil)
         }
@@ -71,9 +84,14 @@ package struct Tally {
         var (low, high) = (0, found.count)
         while low < high {
             let middle = (low + high) / 2
-            let order = Self.order(found[middle].content, content)
+            let order = Self.order(found[middle].content, content, signBit: signBit)
             if order == 0 { return middle }
             if order < 0 { low = middle + 1 } else { high = middle }
+        }
+        if let content {
+            hasTooManyValues = valuesLeft.count == 0 || content.count > valuesLeft.bytes
+            if hasTooManyValues { return nil }
+            valuesLeft = (valuesLeft.count - 1, valuesLeft.bytes - content.count)
         }
         let bytes = Self.groupBytes + (content?.count ?? 0)
         guard found.isEmpty || found.count < Limits.countGroups && bytes <= bytesLeft else { return nil }
@@ -82,10 +100,11 @@ package struct Tally {
         return low
     }
 
-    private static func order(_ a: [UInt8]?, _ b: UnsafeRawBufferPointer?) -> Int {
+    private static func order(_ a: [UInt8]?, _ b: UnsafeRawBufferPointer?, signBit: UInt8) -> Int {
         guard let a, let b else { return (a == nil ? 0 : 1) - (b == nil ? 0 : 1) }
         for position in 0..<min(a.count, b.count) where a[position] != b[position] {
-            return Int(a[position]) - Int(b[position])
+            let flip: UInt8 = position == 0 ? signBit : 0
+            return Int(a[position] ^ flip) - Int(b[position] ^ flip)
         }
         return a.count - b.count
     }

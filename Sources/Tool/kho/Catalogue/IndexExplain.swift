@@ -43,12 +43,24 @@ extension IndexCommand {
             let answer = reply.answer
             output.print(Self.report(reply.document, principal: principal))
             if let refusal = Self.refusal(answer, principal: principal) { throw refusal }
-            guard !answer.indexes.contains(where: \.isPermitted) else { return }
-            StandardStreams.note("this question reads the whole dataset")
-            if let advice = Self.advice(answer) { StandardStreams.note(advice) }
+            for note in Self.notes(answer) { StandardStreams.note(note) }
         }
 
-        /// Why the query would be refused, with the remedy; nil if it would be answered.
+        /// What a query costs that no index serves, and what would help.
+        static func notes(_ answer: IndexExplanation) -> [Message] {
+            var notes: [Message] = []
+            if !answer.indexes.contains(where: \.isPermitted) { notes.append("this question reads the whole dataset") }
+            if answer.sorts {
+                notes.append(
+                    "each batch is sorted without an index, and refused if it reads over \(Limits.sortedRecords) records"
+                )
+            }
+            if !notes.isEmpty, let advice = advice(answer) { notes.append(advice) }
+            return notes
+        }
+
+        /// Why the query would be refused, with the remedy; nil if it would be answered. Nodes of release 0.4.0
+        /// refuse every order that lacks an index.
         static func refusal(_ answer: IndexExplanation, principal: String) -> CommandError? {
             guard let reason = answer.refusal else { return nil }
             var error = CommandError.checkFailed("this question would be refused", details: [.relayed(reason)])

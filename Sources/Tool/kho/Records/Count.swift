@@ -10,7 +10,9 @@ struct CountCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(commandName: "count", abstract: "Count the records of a dataset.")
     @Argument(help: "Dataset code.") var dataset: String
     @OptionGroup var selection: SelectionOptions
-    @Option(help: ArgumentHelp("Count for each value of a bool or of a field with a code list.", valueName: "field"))
+    @Option(
+        help: ArgumentHelp("Count for each value of this field; at most 1,000 without a code list.", valueName: "field")
+    )
     var by: String?
     @OptionGroup var reading: ReadingOptions
     @OptionGroup var cluster: ClusterOptions
@@ -56,6 +58,8 @@ struct CountCommand: AsyncParsableCommand {
         let groups = reply.value.map { group -> Document in
             var (value, name) = (Document.null, Document.null)
             if case .bool(let truth) = group.value { value = .bool(truth) }
+            if case .int64(let number) = group.value { value = .int(number) }
+            if case .date(let date) = group.value { value = .string(date.text) }
             if case .string(let code) = group.value {
                 (value, name) = (.string(code), names[Array(code.utf8)].map(Document.string) ?? .null)
             }
@@ -104,9 +108,13 @@ extension DatasetDescription {
         }
         let filtered: Message =
             name == keyName ? "kho count \(code)" : "kho count \(code) --where \(shell: "\(name) IS NOT NULL")"
+        var details: [Message] = [
+            "groups need a bool, a field with a code list, or a string, int64 or date that is not personal"
+        ]
+        if !actions.contains(.scan) { details.append("groups without a code list need the right to scan the field") }
+        if !groupFields.isEmpty { details.append("such fields: \(groupFields.map(\.name).joined(separator: ", "))") }
         throw .badData(
-            "--by takes a bool or a field with a code list that you may see, and \(name) is neither",
-            details: groupFields.isEmpty ? [] : ["such fields: \(groupFields.map(\.name).joined(separator: ", "))"],
+            "records cannot be counted by \(name)", details: details,
             remedy: groupFields.first.map { "kho count \(code) --by \($0.name)" } ?? filtered)
     }
 }

@@ -16,7 +16,7 @@ struct ScanCommand: AsyncParsableCommand {
     @OptionGroup var records: RecordOptions
     @OptionGroup var selection: SelectionOptions
     @Option(help: ArgumentHelp(
-        "Order by this column, such as \"licence_date DESC\" or \"fold(owner)\". Needs an index.", valueName: "column"))
+        "Order by this column, such as \"licence_date DESC\" or \"fold(owner)\". Over 100,000 records need an index.", valueName: "column"))
     var order = ""
     @Option(help: ArgumentHelp("Maximum number of records.", valueName: "number"))
     var limit: UInt32?
@@ -37,32 +37,33 @@ struct ScanCommand: AsyncParsableCommand {
             while let record = try await records.next() { StandardStreams.write(pages.take(record)) }
         } catch {
             StandardStreams.write(pages.flush())
-            guard error.isNoIndex else { throw CommandError(error) }
+            guard error.isNoIndex, case let .node(refusal) = error else { throw CommandError(error) }
             // Indexes may have been dropped during the scan.
             let dataset = (try? await client.describe(rows.dataset.id)) ?? rows.dataset
-            throw Self.noIndex(order, selection.filter, dataset, principal: try? await client.identity().principal)
+            let principal: String? = try? await client.identity().principal
+            throw Self.noIndex(order, selection.filter, dataset, principal: principal, reason: refusal.detail)
         }
         StandardStreams.write(pages.end())
     }
 
-    /// Throws unless the order names a field of the dataset.
+    /// Throws unless the order names a field of the dataset or its key.
     static func check(_ order: String, of dataset: DatasetDescription) throws(CommandError) {
         let name = Column.fieldName(inOrder: order)
-        if name == dataset.keyName {
-            throw .usage(
-                "--order takes a field, and \(name) is the key", remedy: "leave out --order: keys then ascend")
-        }
+        guard name != KeyColumn.name(dataset.keyName, beside: dataset.schemaWithPausedFields) else { return }
         _ = try dataset.field(named: name)
     }
 
     /// Names the orders that there are, and the command by which an administrator sees why this is none.
     ///
     /// - Parameter principal: `role/agency/system`.
-    static func noIndex(_ order: String, _ filter: String, _ dataset: DatasetDescription, principal: String?) -> CommandError {
+    static func noIndex(
+        _ order: String, _ filter: String, _ dataset: DatasetDescription, principal: String?, reason: String = ""
+    ) -> CommandError {
         let system = principal?.split(separator: "/").suffix(2).joined(separator: "/") ?? "AGENCY/SYSTEM"
         let orders = dataset.summary?.orders ?? []
         var error = CommandError(WireError.noIndex)
         error.details = ["a new index serves only when it is built"]
+        if !reason.isEmpty { error.details.insert(.relayed(reason), at: 0) }
         if !orders.isEmpty { error.details.append("orders that need no filter: \(orders.joined(separator: ", "))") }
         error.remedy =
             filter.isEmpty

@@ -221,6 +221,9 @@ final class Answers {
             if (length == -1) return new Group(null, in.i64());
             if (Kind.of(kind) == Kind.BOOL && length == 1) return new Group(in.bool(), in.i64());
             if (Kind.of(kind) == Kind.STRING && length >= 0) return new Group(in.string(length), in.i64());
+            if (Kind.of(kind) == Kind.INT64 && length == 8 || Kind.of(kind) == Kind.DATE && length == 4) {
+                return new Group(Value.read(Kind.of(kind), in, length), in.i64());
+            }
             throw Malformed.body("not a value of a group");
         }
     }

@@ -175,9 +175,10 @@ public class Caller {
     }
 
     /**
-     * The same for each value of a field: a truth value, or a field with a code list that this caller sees. The map's
-     * keys are {@code Boolean} or {@code String}, and ascend; null, for records without a value, is the first. Records
-     * that withhold the field are left out, and so are values that no record has.
+     * The same for each value of a field: a truth value, or a field with a code list that this caller sees. With the
+     * right to scan, any string, int64 or date that is not personal will do too, up to 1,000 values. The map's keys are
+     * {@code Boolean}, {@code String}, {@code Long} or {@code LocalDate}, and ascend; null, for records without a value,
+     * is the first. Records that withhold the field are left out, and so are values that no record has.
      */
     public Map<Object, Long> countBy(String dataset, String field, Query query) {
         if (field.isEmpty()) throw KhoException.invalid("name the field to count by");

@@ -1,5 +1,6 @@
 package vn.kho;
 
+import java.time.LocalDate;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.Comparator;
@@ -9,8 +10,7 @@ import java.util.Map;
 
 /** One call of {@link Caller#count} or {@link Caller#countBy}. It adds up the steps of the count. */
 final class Counting {
-    private static final Comparator<Object> BY_VALUE =
-            Comparator.nullsFirst(Comparator.comparing(value -> Bytes.utf8(value.toString()), Arrays::compareUnsigned));
+    private static final Comparator<Object> BY_VALUE = Comparator.nullsFirst(Counting::compare);
 
     private final Caller caller;
     private final Requests.Selection selection;
@@ -37,6 +37,12 @@ final class Counting {
         Map<Object, Long> sorted = new LinkedHashMap<>();
         sums.keySet().stream().sorted(BY_VALUE).forEach(value -> sorted.put(value, sums.get(value)));
         return Collections.unmodifiableMap(sorted);
+    }
+
+    private static int compare(Object a, Object b) {
+        if (a instanceof Long first && b instanceof Long second) return first.compareTo(second);
+        if (a instanceof LocalDate first && b instanceof LocalDate second) return first.compareTo(second);
+        return Arrays.compareUnsigned(Bytes.utf8(a.toString()), Bytes.utf8(b.toString()));
     }
 
     private Reading.Reply<Long> ask(Dataset seen) throws Malformed {

@@ -1,0 +1,124 @@
+import Access
+import Core
+import Records
+
+/// One batch of an ordered scan that no index serves. Its steps read the whole selection and keep the first positions.
+/// Then they read those records again, since the snapshots have changed meanwhile.
+///
+/// Positions are an index's, so the next batch may use one. Owned by its scan, which drops it when rights change.
+package final class BatchSort {
+    /// Why the selection is not sorted. No hidden record plays a part in it.
+    package enum Refusal: Sendable { case tooManyRecords, longKey, unorderedKind }
+
+    package private(set) var refusal: Refusal?
+    private let rows: Int
+    /// The visible records that may still be read.
+    private var recordsLeft: Int
+    /// Where the pass over the selection goes on; nil after its end.
+    private var nextKey: ReadView.Start? = .at([])
+    private var kept: FirstPositions?
+    /// The kept positions whose records were read again.
+    private var taken: Int = 0
+
+    /// - Parameter rows: that the batch takes, at least 1.
+    package init(rows: Int, recordsMax: Int = Limits.sortedRecords) { (self.rows, recordsLeft) = (rows, recordsMax) }
+
+    /// Whether a part of the selection is still unread.
+    package var isSelecting: Bool { nextKey != nil }
+    /// Whether all of the batch's records were handed out.
+    package var isDrained: Bool { !isSelecting && taken == kept?.entries.count }
+    /// Whether no record follows those that were handed out.
+    package var isAtEnd: Bool { isDrained && kept?.isCut == false }
+
+    /// A step of `ReadView.find`. It has no `lastKey` while it selects, and after a refusal.
+    func step(
+        _ search: inout QueryPlan, _ order: Query.Order, from start: ReadView.Start,
+        keys: (from: [UInt8], to: [UInt8]?, prefix: [UInt8]), examinedMax: Int, in view: borrowing ReadView,
+        _ body: ReadView.Found
+    ) throws(StoreError) -> ReadView.ScanEnd {
+        let column: SortColumn = SortColumn(order, search.schema)
+        if !column.kind.hasOrder { refusal = .unorderedKind }
+        if refusal == nil { try select(&search, column, from: start, keys: keys, examinedMax: examinedMax, in: view) }
+        guard !isSelecting, let kept else { return ReadView.ScanEnd(lastKey: nil, isComplete: false) }
+        return try read(kept, search, column, examinedMax: examinedMax, in: view, body)
+    }
+
+    /// Reads the next part of the selection in key order, by any index that serves the filter.
+    private func select(
+        _ search: inout QueryPlan, _ column: SortColumn, from start: ReadView.Start,
+        keys: (from: [UInt8], to: [UInt8]?, prefix: [UInt8]), examinedMax: Int, in view: borrowing ReadView
+    ) throws(StoreError) {
+        guard let from = nextKey else { return }
+        var pass: QueryPlan = try view.search(search.query.unordered, through: search.plan)
+        (pass.raceEntries, pass.readsDataset, pass.visibleLeft) = (search.raceEntries, search.readsDataset, recordsLeft)
+        var first: FirstPositions = kept.take() ?? FirstPositions(capacity: rows, isDescending: column.isDescending)
+        var (position, hasLongKey, textBytes): ([UInt8], Bool, Int) = ([], false, 0)
+        let end: ReadView.ScanEnd = try view.find(&pass, from: from, keys: keys, examinedMax: examinedMax) {
+            key, record in
+            guard column.position(of: record, key: key, into: &position) else { return true }
+            hasLongKey = key.byteCount > column.keyBytesMax
+            if column.includes(position, from: start) { first.add(position, keyBytes: key.byteCount) }
+            textBytes += column.textBytes(of: record)
+            return !hasLongKey && textBytes / QueryPlan.foldedBytesPerRecord < examinedMax
+        }
+        search.effort = pass.effort
+        recordsLeft = (pass.visibleLeft ?? 0) - pass.effort.records
+        if recordsLeft < 0 || hasLongKey {
+            refusal = recordsLeft < 0 ? .tooManyRecords : .longKey
+        } else if end.isComplete {
+            first.sort()
+            nextKey = nil
+        } else if let last = end.lastKey {
+            nextKey = .after(last)
+        }
+        kept = first
+    }
+
+    /// Hands out the next kept records through mask and filter. Skips those that have moved or gone.
+    private func read(
+        _ first: FirstPositions, _ search: QueryPlan, _ column: SortColumn, examinedMax: Int,
+        in view: borrowing ReadView, _ body: ReadView.Found
+    ) throws(StoreError) -> ReadView.ScanEnd {
+        let (bytes, query): ([UInt8], Query) = (first.bytes, search.query)
+        var (position, left, goesOn): ([UInt8], Int, Bool) = ([], examinedMax, true)
+        var pause: PauseCheck = PauseCheck(view)
+        while goesOn, taken < first.entries.count {
+            let entry: FirstPositions.Entry = first.entries[taken]
+            let key: [UInt8] = Array(bytes[entry.key])
+            var foldedBytes: Int = 0
+            let wantsMore: Bool? = try view.get(key, through: search.plan, for: query.action) { record in
+                foldedBytes = column.textBytes(of: record)
+                guard record.answers(query, foldedBytes: &foldedBytes),
+                    column.position(of: record, key: key.span.bytes, into: &position),
+                    position[...] == bytes[entry.position]
+                else { return true }
+                return body(key.span.bytes, record)
+            }
+            taken += 1
+            left -= QueryPlan.recordCost + foldedBytes / QueryPlan.foldedBytesPerRecord
+            goesOn = wantsMore != false && left > 0 && !pause.isDue(after: QueryPlan.recordCost, leaving: left)
+        }
+        let last: [UInt8]? = taken == 0 ? nil : Array(bytes[first.entries[taken - 1].position])
+        return ReadView.ScanEnd(lastKey: last, isComplete: goesOn && isAtEnd)
+    }
+}
+
+extension ReadView {
+    /// Reads a range of the dataset for a sort. Ends at the first visible record beyond `search.visibleLeft`, so that
+    /// a refusal does not depend on where hidden records end a step.
+    func scanCounting(
+        _ search: inout QueryPlan, from start: Start, to end: [UInt8]?, prefix: [UInt8], examinedMax: Int, _ body: Found
+    ) throws(StoreError) -> ScanEnd {
+        let (query, plan, most): (Query, AccessPlan, Int) = (search.query, search.plan, search.visibleLeft ?? .max)
+        var (records, foldedBytes): (Int, Int) = (0, 0)
+        defer { search.visibleLeft = most - records }
+        return try scan(
+            from: start, to: end, prefix: prefix, through: plan, for: query.action, examinedMax: examinedMax
+        ) { key, record in
+            records += 1
+            if records > most { return false }
+            if record.answers(query, foldedBytes: &foldedBytes), !body(key, record) { return false }
+            return records + foldedBytes / QueryPlan.foldedBytesPerRecord < examinedMax
+        }
+    }
+}
