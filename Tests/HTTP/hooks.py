@@ -104,8 +104,8 @@ def beyond_schemas(problem, case):
         return "a position comes from an earlier answer"
     if code == "KHO-3004" and words.startswith("with order"):
         return "a page token comes from an earlier answer"
-    if code == "KHO-3009" or words.startswith(("order is one field", "by must be a bool")):
-        return "an order needs an index, and a group a code list"
+    if code == "KHO-3009" or words.startswith(("order is one field", "by must be a bool", "by: the field has over")):
+        return "orders and groups have limits, and take only some kinds"
     if code == "KHO-3007" and case.path.endswith("/files"):
         return "random bytes are no table"
     if "normalisation form C" in words or "characters of Unicode" in words:

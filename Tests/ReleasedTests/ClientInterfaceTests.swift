@@ -20,7 +20,10 @@ import Testing
             try Files.text("\(ReleasedData.folder)/\($0)/interface-\(language).txt").split(separator: "\n")
         }
         #expect(kept.count > 100)
-        return kept.filter { !today.contains($0) }
+        // Groups have more kinds than in release 0.4.0. `Any` lets programs that expect fewer pass their type checks.
+        return kept.filter {
+            !today.contains($0.replacing("returns dict[str | bool | None,", with: "returns dict[Any,"))
+        }
     }
 
     @Test func javaKeepsItsInterface() throws {

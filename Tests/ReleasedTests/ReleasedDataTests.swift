@@ -52,9 +52,12 @@ import Testing
         #expect(result.status == 0, "\(result.output.suffix(4_000))\(result.errors.suffix(2_000))")
     }
 
-    /// Wrong results that later releases have corrected. This one said nothing of the field that the file deletes with its
-    /// values; now a node is asked, and refuses the file.
-    private static let corrected: Set<String> = ["kho apply -f contents/catalogue.yaml --dry-run -o json"]
+    /// Wrong results that later releases have corrected. The first said nothing of the field that the file deletes with
+    /// its values; now a node is asked, and refuses the file. The others refused an order that is now sorted.
+    private static let corrected: Set<String> = [
+        "kho apply -f contents/catalogue.yaml --dry-run -o json", "kho scan giay-phep --order con_han --context owner",
+        "contents/ask 400 owner '/v1/datasets/giay-phep/records?order=con_han'",
+    ]
 
     private func compare(_ command: ReleasedData.Command, _ folder: String, in scratch: String) throws {
         let answer = "\(scratch)/\(folder)/\(command.file)"

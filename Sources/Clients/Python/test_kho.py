@@ -218,6 +218,7 @@ def error(data):
 def counted(data):
     _, total, rest, groups = kho._counted(data, True)
     value = {"info": info(data), "records": total, "token": rest.hex()}
+    groups = [({"date": str(one)} if isinstance(one, datetime.date) else one, count) for one, count in groups]
     return value | ({"groups": [{"value": one, "records": count} for one, count in groups]} if groups else {})
 
 

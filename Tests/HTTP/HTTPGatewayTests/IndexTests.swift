@@ -30,6 +30,8 @@ import Testing
                   - {name: active, kind: bool, sensitivity: public}
                   - {name: licence, kind: int64, sensitivity: public}
                   - {name: secret, kind: bool, sensitivity: internal}
+                  - {name: tags, kind: list, sensitivity: public}
+                  - {name: opened, kind: date, sensitivity: public}
                 indexes:
                   - {fields: [fold(name)]}
                   - {fields: [licence], unique: [licence]}
@@ -38,7 +40,8 @@ import Testing
             owner = try served.token(of: "owner")
             let shops = [
                 #""name":"Đào","unit":"02","active":true,"licence":30"#, #""name":"an","unit":"01","licence":50"#,
-                #""name":"Ý","unit":"02","active":false"#, #""name":"Ánh","active":true,"licence":10"#,
+                #""name":"Ý","unit":"02","active":false,"opened":"1969-12-31""#,
+                #""name":"Ánh","active":true,"licence":10"#,
                 #""name":"Em","unit":"02","active":true,"licence":40"#,
             ]
             let units = [("01", "Việt Yên"), ("02", "Tân Yên")].map {
@@ -89,7 +92,11 @@ import Testing
             try await shops.get("/records?" + after).expectRefusal(400, 3004, naming: "begin again")
         }
         try await shops.get("/records?after=\(token)").expectRefusal(400, 3005, naming: "after")
-        try await shops.get("/records?order=active").expectRefusal(400, 3009, naming: "fold(name)")
+        #expect(try await shops.pages("order=active&limit=1") == ["2", "3", "1", "4", "5"])
+        #expect(try await shops.pages("order=key%20DESC&limit=3") == ["543", "21"])
+        #expect(try await shops.pages("order=key&limit=1") == ["1", "2", "3", "4", "5"])
+        try await shops.get("/records?order=tags").expectRefusal(
+            400, 3009, naming: "no order; order by one of fold(name)")
         try await shops.get("/records?order=fold(licence)").expectRefusal(400, 3003, naming: "fold(field) of a string")
         try await shops.get("/records.csv?order=licence").expectRefusal(400, 3005, naming: "order")
     }
@@ -123,7 +130,9 @@ import Testing
         #expect(try await shops.post(shops.path + "/count", body)["groups"] == truths)
         #expect(try await shops.get("/count?by=unit&prefix=9")["groups"] == [])
         #expect(try await shops.get("/count")["groups"] == nil)
-        try await shops.get("/count?by=name").expectRefusal(400, 3005, naming: "unit, active, secret")
+        #expect(try await shops.get("/count?by=licence&prefix=1")["groups"] == [["value": 30, "count": 1]])
+        #expect(try await shops.get("/count?by=opened&prefix=3")["groups"] == [["value": "1969-12-31", "count": 1]])
+        try await shops.get("/count?by=tags").expectRefusal(400, 3005, naming: "name, unit, active, licence, secret")
         let misspelt = try await shops.get("/count?where=fold(nam)%3D'a'")
         misspelt.expectRefusal(400, 3003, naming: "nam")
         #expect(misspelt["position"] == 5)
@@ -163,15 +172,17 @@ import Testing
         func kho(_ words: String...) throws -> CommandResult { try cluster.run(words, as: "owner") }
         let scan = try kho("scan", "typed", "--order", "licence desc", "--limit", "2", "--fields", "name", "-o", "csv")
         #expect(scan.output.split(whereSeparator: \.isNewline) == ["key,name", "2,an", "5,Em"], "\(scan.errors)")
-        let unordered = try kho("scan", "typed", "--order", "active")
+        let unordered = try kho("scan", "typed", "--order", "tags")
         #expect(unordered.status == 65 && unordered.errors.contains("KHO-3009"))
-        #expect(unordered.errors.contains("kho index explain typed --as owner/owner --order active"))
+        #expect(unordered.errors.contains("kho index explain typed --as owner/owner --order tags"))
         #expect(try kho("scan", "typed", "--order", "fold(nam) DESC").errors.contains("with field name"))
 
         let count = try kho("count", "typed", "--by", "unit", "--where", "fold(name) <> 'EM'", "-o", "csv").output
         let rows = count.split(whereSeparator: \.isNewline)
         #expect(rows == ["value,name,records", ",,1", "01,Việt Yên,1", "02,Tân Yên,2"])
-        #expect(try kho("count", "typed", "--by", "name").errors.contains("kho count typed --by unit"))
+        #expect(try kho("count", "typed", "--by", "opened", "-o", "csv").output.contains("1969-12-31,1"))
+        #expect(try kho("count", "typed", "--by", "licence", "-o", "csv").output.contains("30,1"))
+        #expect(try kho("count", "typed", "--by", "tags").errors.contains("kho count typed --by name"))
 
         let put = try kho("put", "typed", "6", "licence=10")
         #expect(put.status == 65 && put.errors.contains("KHO-3010") && put.errors.contains("field licence"))

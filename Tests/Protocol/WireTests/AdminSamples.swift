@@ -128,7 +128,7 @@ struct AdminSamples {
             let index: Document = ["fields": ["a"], "permitted": true, "ranges": 1, "because": "why"]
             return .init(
                 .indexExplain, [["as": "a/s", "dataset": "d", "where": "a = 1", "order": "a", "by": "b"]],
-                ["dataset": "d", "action": "scan", "refused": .null, "indexes": [index], "needs": ["a"]])
+                ["dataset": "d", "action": "scan", "refused": .null, "indexes": [index], "needs": ["a"], "sorts": true])
         case .datasetQuality:
             let quality: Document = [
                 "dataset": "d", "name": "D", "owner": "a", "ownerName": "A", "time": 5, "index": 9, "records": 3,

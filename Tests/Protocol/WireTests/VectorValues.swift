@@ -191,6 +191,8 @@ func message(_ opcode: Opcode, _ v: JSON) throws -> any WireMessage {
                 switch try group["value"] {
                 case let .bool(truth): .bool(truth)
                 case let .string(code): .string(code)
+                case let .int(number): .int64(number)
+                case .object: try Value(text: try group["value"]["date"].text, kind: .date)
                 default: .null
                 }
             return Counted.Group(value: value, records: UInt64(try group["records"].number))

@@ -66,17 +66,16 @@ import Wire
         #expect(text(try await owner.count(by: "ill")) == "13: null 1 false 6 true 6")
         #expect(text(try await owner.count("ill = true", by: "unit")) == "6: u0 2 u1 2 u2 2")
         #expect(text(try await owner.count("name = 'x'", by: "unit")) == "0:")
-        #expect(try await failure { try await owner.count(by: "name") }?.code == .invalidRequest)
+        #expect(text(try await owner.count(by: "name")) == "13: null 13")
         try await until("no snapshot is kept") { world.store.openReadViews == 0 }
         await world.stop()
     }
 
-    @Test func aGroupByACodeListThatTheCallerDoesNotSeeFailsAsOneWithoutAList() async throws {
+    @Test func aGroupByACodeListThatTheCallerDoesNotSeeIsOneWithoutAList() async throws {
         let world = try await world(shops: 3)
         try await world.change(.dataset, ["code": "units", "class": "sharedOnRequest"])
         let near = try await Asker(world, as: "near", about: "shops")
-        let hidden = try await failure { try await near.count(by: "unit") }
-        #expect(try await failure { try await near.count(by: "name") } == hidden && hidden?.code == .invalidRequest)
+        #expect(text(try await near.count(by: "unit")) == "1: u0 1")
         await world.stop()
     }
 

@@ -29,7 +29,6 @@ import Wire
             #expect(numbers == expected, "\(order)")
         }
         #expect(try await near.page(order: "capital DESC").numbers == [9, 6, 3, 0])
-        #expect(try await refusal { try await owner.page(order: "capital") } == WireError.noIndex.number)
         await world.stop()
     }
 
@@ -59,8 +58,8 @@ import Wire
         await world.stop()
     }
 
-    @Test func whenItsIndexIsDroppedAScanGoesOnAndAnOrderedOneEnds() async throws {
-        let world = try await World.indexed([["capital"]])
+    @Test func whenItsIndexIsDroppedAScanGoesOnAndOneTooLargeToSortEnds() async throws {
+        let world = try await World.indexed([["capital"]]) { $0.sortedRecords = 11 }
         let owner = try await Asker(world, as: "own")
         var streams: [UInt32] = []
         for order in ["", "capital"] {
@@ -142,7 +141,7 @@ import Wire
         let world = try await World.indexed([["owner"]])
         let near = try await Asker(world, as: "near")
         for number in 0..<3 { _ = try await near.page("owner = 'OWNER-CANARY-\(number)!'") }
-        _ = try await refusal { try await near.page(order: "capital") }
+        _ = try await near.page(order: "capital")
         let shapes = await world.server.costlyShapes().sorted { $0.requests > $1.requests }
         #expect(
             shapes.map { "\($0.dataset) \($0.requests) \($0.text): \($0.columns.joined(separator: ", "))" } == [

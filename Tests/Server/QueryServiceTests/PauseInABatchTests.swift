@@ -26,6 +26,15 @@ import Wire
         }
     }
 
+    @Test func aSortBeginsAgainWithoutAnAgreementThatIsNowPaused() async throws {
+        try await acrossThePause(of: .pauseAgreement, "wide") { asker in
+            try asker.send(Scan(preamble: asker.preamble, selection: Selection(), limit: 3, order: "district"))
+        } _: { asker, stream in
+            let page: ScanBatch = try await asker.answer(to: stream)
+            #expect(page.numbers == [1, 2, 4])
+        }
+    }
+
     @Test func aScanSendsNothingOfItsBatchOnceTheDatasetIsPaused() async throws {
         try await acrossThePause(of: .pauseDataset, "houses", asking: Self.scan) { asker, stream in
             let (batches, error) = try await asker.batches(of: stream)

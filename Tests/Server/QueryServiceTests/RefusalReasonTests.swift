@@ -25,7 +25,7 @@ import Wire
         #expect(try await asker.scan(fields: [3]).error == paused)
         #expect(try await asker.scan(Selection(filter: "owner = 'x'")).error == paused)
         #expect(try await refusal { try await asker.count(Selection(filter: "owner = 'x'")) } == paused.number)
-        #expect(try await refusal { try await asker.page(order: "owner") } == paused.number)
+        #expect(try await refusal { try await asker.page(order: "key DESC") } == paused.number)
         #expect(try await asker.scan(fields: [1, 4, 9]).error == nil)
         let hidden: WireError? = try await asker.scan(Selection(filter: "owner = 'x' AND capital = 1")).error
         #expect(hidden?.position == 16)
@@ -42,7 +42,10 @@ import Wire
     }
 
     @Test func soIsAPauseBehindAnOrderATokenOrALimit() async throws {
-        let world = try await World.indexed([["capital"], ["district", "name"]], settings: TestClock().set)
+        let world = try await World.indexed([["capital"], ["district", "name"]]) {
+            TestClock().set(&$0)
+            $0.sortedRecords = 3
+        }
         try await world.grant("all", reads, "*")
         try await world.grant("own", reads, "*", where: "district = '219'", limit: 1)
         let asker = try await Asker(world, as: "nobody")

@@ -103,6 +103,16 @@ import Testing
         #expect(way.countsEntries && way.efforts[0].records == 0)
     }
 
+    @Test(arguments: [1, 2, 7], [false, true])
+    func groupsByValuesAscendFromRecordsAndFromEntries(_ field: Int, _ hasIndex: Bool) throws {
+        let (world, (name, all)) = (try QuestionWorld(seed: 1, rights: []), QuestionWorld.fields[field])
+        let values: [Value] = [.null] + all.filter { $0 != .string("Ân") }
+        try world.index(hasIndex ? [[name]] : [])
+        try world.set(values.reversed().enumerated().map { ("k\($0)", Array(repeating: .null, count: field) + [$1]) })
+        let (answer, way) = try #require(try world.ask(Asked(action: .count, group: name), as: "a/sys"))
+        #expect(Array(answer.counts[1...]) == values.flatMap { [$0, .int64(1)] } && way.countsEntries == hasIndex)
+    }
+
     @Test func aCountByGroupsTakesTheIndexThatBeginsWithTheirField() throws {
         let world = try numbered([["name", "commune"], ["commune", "day"]])
         let ids = try #require(try world.fixture.catalogue.dataset(code: "d")).indexes.map(\.id)
@@ -158,7 +168,11 @@ import Testing
         #expect(lookup["indexes"]?.array?[0]["because"]?.string?.hasSuffix("the caller does not see") == true)
         #expect(lookup["needs"]?.array == [] && lookup["refused"]?.string == nil)
         let ordered = try explain("", order: "day DESC")
-        #expect(ordered["needs"]?.array == ["commune", "day"] && ordered["refused"]?.string != nil)
+        #expect(ordered["needs"]?.array == ["commune", "day"] && ordered["refused"]?.string == nil)
+        #expect(ordered["sorts"] == true && lookup["sorts"] == false)
+        let narrowed = try explain("name = 'n4'", order: "key DESC")
+        #expect(narrowed["indexes"]?.array?.map { $0["permitted"]?.bool } == [false, true, false])
+        #expect(narrowed["sorts"] == true && narrowed["needs"]?.array == [])
         #expect(try explain("secret = 'x'") == explain("nothing = 'x'"))
     }
 }

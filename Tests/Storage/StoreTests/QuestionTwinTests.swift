@@ -12,14 +12,16 @@ import Testing
     typealias Asked = QuestionWorld.Asked
     typealias Right = QuestionWorld.Right
 
-    /// Asks in the world and in three twins; how each question was answered, or nil where it was refused.
+    /// Asks in the world and in three twins; how each question was answered, or nil where it was refused or
+    /// lacks an index for its order. `SortTests` compares the twins of such orders.
     @discardableResult
     private func compare(_ questions: [Asked], in world: QuestionWorld, _ label: String = "") throws -> [QuestionWorld
         .Way?]
     {
         var ways = [QuestionWorld.Way?](repeating: nil, count: questions.count)
+        let plan: AccessPlan = try world.plan()
         for action in [Actions.scan, .count] {
-            let places = questions.indices.filter { questions[$0].action == action }
+            let places = questions.indices.filter { world.question(questions[$0], plan)?.action == action }
             let first = try places.map { try world.ask(questions[$0]) }
             for _ in 0..<3 {
                 try world.changeWhatIsHidden(from: action)
@@ -64,6 +66,17 @@ import Testing
         #expect(try served(questions, by: [["name"], ["open"], ["open", "commune"]], under: withheld) == [nil, []])
         let indexes = [["commune", "name"], ["commune", "open"]]
         #expect(try served(questions, by: indexes, under: withheld) == indexes)
+    }
+
+    @Test func groupsByValuesReadOnlyWhatAScanShows() throws {
+        let rights = [
+            Right(fields: QuestionWorld.names, actions: ["count"]),
+            Right(fields: ["commune", "name", "day", "born", "rate"], condition: "commune = '219'", actions: ["scan"]),
+        ]
+        let questions = ["name", "day", "born", "rate", "secret"].map { Asked(action: .count, group: $0) }
+        #expect(try served(questions, by: [["name"], ["day"], ["born"]], under: rights) == [[], [], [], nil, nil])
+        let indexes = [["commune", "name"], ["commune", "day"], ["commune", "born"]]
+        #expect(try served(Array(questions[..<3]), by: indexes, under: rights) == indexes)
     }
 
     @Test func aHiddenLastColumnAlsoWithinAnOrOfACount() throws {

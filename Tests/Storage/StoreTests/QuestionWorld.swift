@@ -180,7 +180,7 @@ final class QuestionWorld {
 
         init(_ question: Query, _ plan: AccessPlan) {
             tally = Tally(groupedBy: question.group.flatMap { plan.schema.field($0) }, bytesMax: .max)
-            isCount = question.action == .count
+            isCount = question.isCount
         }
 
         mutating func take(_ key: RawSpan, _ record: borrowing MaskedRecord) {
@@ -246,7 +246,7 @@ final class QuestionWorld {
         _ = try fixture.store.withReadView { view throws(StoreError) in
             try view.scan(
                 from: .at(asked.keys.from), to: asked.keys.to, prefix: asked.keys.prefix, through: plan,
-                for: asked.action, examinedMax: .max
+                for: question.action, examinedMax: .max
             ) { key, record in
                 if record.answers(question) { collector.take(key, record) }
                 return true

@@ -48,7 +48,9 @@ struct RandomQuestions {
     mutating func asked() -> QuestionWorld.Asked {
         var asked = QuestionWorld.Asked(action: chance(3) ? .count : .scan)
         if !chance(5) { asked.filter = condition(depth: pick([0, 0, 1, 1, 2]), isFilter: true) }
-        if asked.action == .count, chance(2) { asked.group = pick(["commune", "commune", "open"]) }
+        if asked.action == .count, chance(2) {
+            asked.group = pick(["commune", "commune", "open", "name", "day", "born"])
+        }
         if asked.action == .scan, chance(3) { asked.order = column() + pick(["", " DESC"]) }
         guard chance(4) else { return asked }
         let bounds = ["", "k", "k1", "k30", "k5", "k5" + String(repeating: "!", count: 500)].map { Array($0.utf8) }

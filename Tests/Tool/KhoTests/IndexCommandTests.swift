@@ -59,12 +59,9 @@ import Testing
             look(level: 3, [one, one]).indexes == .init(name: "indexes", holds: true, finding: "1 of 1 being built"))
     }
 
-    @Test func anOrderIsNeitherByTheKeyNorGivenWithAGroup() throws {
+    @Test func anOrderMayBeByTheKeyButNotGivenWithAGroup() throws {
         let dataset = FilterTests.dataset
-        let refusal = #expect(throws: CommandError.self) {
-            try ScanCommand.check(dataset.keyName + " DESC", of: dataset)
-        }
-        #expect(refusal?.remedy?.description == "leave out --order: keys then ascend")
+        try ScanCommand.check(dataset.keyName + " DESC", of: dataset)
         let question = ["d", "--as", "a/b", "--order", "x"]
         #expect(try IndexCommand.Explain.parse(question).order == "x")
         #expect(throws: (any Error).self) { try IndexCommand.Explain.parse(question + ["--by", "y"]) }
@@ -74,7 +71,19 @@ import Testing
         let dataset = FilterTests.dataset, key = dataset.keyName
         let unique = #expect(throws: CommandError.self) { try IndexCommand.Duplicates.columns(key, of: dataset) }
         let group = #expect(throws: CommandError.self) { try dataset.groupField(named: key) }
-        #expect(unique?.description.contains("is the key") == true && group?.description.contains("neither") == true)
+        #expect(unique?.description.contains("is the key") == true && group?.description.contains("counted") == true)
+    }
+
+    @Test func anExplanationSaysThatItSorts() {
+        var answer = IndexExplanation()
+        (answer.indexes, answer.needs) = ([IndexExplanation.Index()], ["n"])
+        answer.indexes[0].isPermitted = true
+        #expect(IndexCommand.Explain.notes(answer).isEmpty)
+        answer.sorts = true
+        #expect(
+            IndexCommand.Explain.notes(answer).map { $0.description.prefix(17) } == [
+                "each batch is sor", "add {fields: [n]}",
+            ])
     }
 
     @Test func aRefusedOrderNamesWhatWouldHelp() {

@@ -153,7 +153,7 @@ public final class Conformance {
     }
 
     private static List<?> groups(Map<Object, Long> counts) {
-        return counts.entrySet().stream().map(each -> Arrays.asList(each.getKey(), each.getValue())).toList();
+        return counts.entrySet().stream().map(each -> Arrays.asList(text(each.getKey()), each.getValue())).toList();
     }
 
     private static Map<String, Object> changes(Caller caller, Map<String, Object> step, String[] fields) {

@@ -201,8 +201,9 @@ public final class VectorTest {
                         changed.isWhole(), "position", hex(changed.position()));
             case COUNTED:
                 Answers.Counted counted = Answers.Counted.read(in, isGrouped);
-                List<?> groups =
-                        counted.groups().stream().map(one -> members("value", one.value(), "records", one.records())).toList();
+                List<?> groups = counted.groups().stream().map(one -> members(
+                        "value", one.value() instanceof LocalDate day ? members("date", day.toString()) : one.value(),
+                        "records", one.records())).toList();
                 return members("info", info(counted.info()), "records", counted.records(), "token", hex(counted.token()),
                         "groups", groups);
             case WRITTEN:
