@@ -36,7 +36,7 @@ package struct QueryShape: Equatable, Sendable {
             case let .not(node): "NOT " + shape(node)
             }
         }
-        var text = query.action == .count ? "COUNT" : "SCAN"
+        var text = query.isCount ? "COUNT" : "SCAN"
         if let filter = query.filter { text += " WHERE " + shape(filter.root) }
         var conditions: [String] = []
         for grant in plan.grants where grant.actions.contains(query.action) {
@@ -72,7 +72,8 @@ extension IndexPlanner {
             columns.remove(at: spare)
         }
         let fields = columns.compactMap { dataset.schema.field($0.field) }
-        guard !columns.isEmpty, fields.allSatisfy({ $0.kind != .bytes && $0.kind != .list }),
+        guard !columns.isEmpty, fields.count == columns.count,
+            fields.allSatisfy({ $0.kind != .bytes && $0.kind != .list }),
             !dataset.indexes.contains(where: { $0.columns == columns }),
             case .success = path(through: IndexDefinition(id: 0, columns: columns))
         else { return [] }

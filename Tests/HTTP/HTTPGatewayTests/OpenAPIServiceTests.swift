@@ -59,7 +59,7 @@ import Testing
         ).document(.three0)["paths"]
         func last(_ path: String) -> Document? { paths?["/datasets/a/" + path]?["get"]?["parameters"]?.array?.last }
         #expect(last("records")?["name"] == "order" && last("records.ndjson")?["name"] == "after")
-        #expect(last("count")?["name"] == "by" && last("count")?["schema"]?["enum"] == ["unit"])
+        #expect(last("count")?["name"] == "by" && last("count")?["schema"]?["enum"] == ["name", "unit"])
     }
 
     @Test func aCallerGetsItsOwnFieldsAndActions() {
