@@ -58,12 +58,12 @@ extension FormTests {
                 + "fields: [name, capital], purpose: p}")
         try office.agreement("more", more: "where: 'capital > 10000'")
         let check: OpenForm = try await owner.open("/en/agreements/more/approve").press(
-            "check", ["field": ["commune"], "reason": ["r"]])
+            "check", ["field": ["commune"], "action": ["scan"], "limit": ["5"], "reason": ["r"]])
         #expect(check.fact("Which records") == "capital > 10000")
         #expect(check.fact("They already have").hasPrefix("Agreement held: Họ tên, Vốn (look up, change)."))
         let warnings: [String] = [
             "that you do not give here: Họ tên, Vốn.", "which cover all records", "They may change Vốn",
-            "There is no last day",
+            "There is no last day", "do not allow here: look up.", "The daily limit does not count",
         ]
         #expect(warnings.filter { !check.text.contains($0) } == [])
         let refusal: OpenForm = try await owner.open("/en/agreements/more/refuse").press("check", ["reason": ["r"]])
@@ -117,6 +117,7 @@ extension FormTests {
         #expect(try await listed() == nil)
         try office.cluster.command(["agreement", "suspend", "stopped"])
         #expect(try await owner.open(path + "/resume").text.contains("The data centre has suspended"))
+        #expect(try await owner.open(path + "/suspend").has(button: "check"))
     }
 
     @Test func aFieldThatChangesMeanwhileIsShownAndKeepsItsCondition() async throws {

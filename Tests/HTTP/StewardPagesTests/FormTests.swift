@@ -47,7 +47,7 @@ import Testing
         let facts: [String] = ["Which records", "Last day", "Daily limit", "Fields not given", "Not allowed"].map(
             check.fact)
         #expect(facts == ["Xã is “Tân Yên (tan-yen)”", "01/06/2090", "1,000", "Họ tên, Ngày đăng ký, Vốn", "change"])
-        #expect(check.text.contains("Số CCCD is sensitive data, and they can download it for 4 of 12 records."))
+        #expect(check.text.contains("Số CCCD is sensitive data, and they can obtain it for 4 of 12 records."))
         #expect(try await listed() == nil)
         let logged: String = try office.cluster.command(["disclosures", "search", "--dataset", "ho", "-o", "json"])
         #expect(logged.contains("Cán bộ owner") && logged.contains("024000000003"))
@@ -160,7 +160,7 @@ import Testing
         let form: OpenForm = try await office.person("owner").open("/en/agreements/a/approve")
         #expect(form["action"] == [] && form.text.contains("These cannot be unticked"))
         let check: OpenForm = try await form.press("check", ["field": ["commune"], "reason": ["r"]])
-        #expect(check.fact("Actions") == "look up, change" && check.text.contains("They can change these fields"))
+        #expect(check.fact("Ways of use") == "look up, change" && check.text.contains("They can change these fields"))
         #expect(try await check.commit().rows("field-list").count == 2)
         #expect(try await form.press("check").status == 409)
     }

@@ -55,7 +55,7 @@ import Testing
             ("write", "change", described.actions.contains(.write)),
         ]
         let allowed = tried.filter { $0.works }
-        try #require(allowed.map { $0.words }.joined(separator: ", ") == check.fact("Actions"), seed)
+        try #require(allowed.map { $0.words }.joined(separator: ", ") == check.fact("Ways of use"), seed)
         try #require(allowed.map { $0.name } == approval.answers["action"], seed)
         try #require(count == nil || count == UInt64(approval.keys.count), seed)
         for case let records? in [found?.compactMap { $0 }, listed] {

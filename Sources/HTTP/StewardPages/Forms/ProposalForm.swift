@@ -80,9 +80,9 @@ struct ProposalForm: Form {
             words.fieldTable(key: dataset.key, dataset.fields.filter { ticked.contains($0.name) }),
             Markup.facts([
                 (say("Used by"), consumers.first { $0.code == data["consumer"] }?.name),
-                (say("Actions"), words.actions(data[all: "action"])),
+                (say("Ways of use"), words.actions(data[all: "action"])),
                 (say("Last day"), Typed.day(data["until"]).map { words.day($0) } ?? say("No last day")),
-                (say("Letter"), answers.request.filled("reference")),
+                (say("Official letter"), answers.request.filled("reference")),
             ]),
         ]
         if preview.text("effect") == "unchanged" {

@@ -34,6 +34,9 @@ struct StopForm: Form {
     var obstacle: String? {
         switch stop {
         case .refuse, .withdraw: words.obstacle(agreement, unless: ["proposed"])
+        // The owner's suspension keeps an administrator from lifting its own without a letter.
+        case .suspend where agreement.suspended?.isBySteward != true:
+            words.obstacle(agreement, unless: ["approved", "suspended"])
         case .suspend: words.obstacle(agreement, unless: ["approved"])
         case .revoke: words.obstacle(agreement, unless: ["approved", "suspended", "ended"])
         }

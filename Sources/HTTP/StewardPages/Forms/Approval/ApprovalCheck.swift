@@ -13,11 +13,12 @@ struct ApprovalCheck {
     private var after: Agreement { Agreement(document: preview["agreement"] ?? .null) }
     /// The dataset's class is among them, with fields and actions alone.
     private var otherGrants: [Agreement] { preview.list("otherGrants").map(Agreement.init) }
+    private var refusedActions: [String] { before.actions.filter { !after.actions.contains($0) } }
     private var withheldFields: [String] { records.schema.fields.map(\.name).filter { !after.fieldNames.contains($0) } }
 
     func check(_ answers: Answers, button: String) async -> Check {
         let reaches: [Reach] = await Reach.all(of: preview, in: records)
-        let sampled: Reach? = after.reads ? reaches.first(where: { $0.filter != nil && !$0.isEmpty }) : nil
+        let sampled: Reach? = after.reads ? reaches.first(where: { ($0.count ?? 0) > 0 }) : nil
         let showsSample: Bool = answers.data["step"] == "sample"
         var parts: [HTML] = [words.fieldTable(key: after.key, after.fields)]
         parts.append(await facts(reaches))
@@ -53,14 +54,13 @@ struct ApprovalCheck {
             let all: String = words.say("The whole agency: all its systems, also future ones")
             add(words.say("Used by"), "\(all)")
         }
-        add(words.say("Actions"), "\(words.actions(after.actions))")
+        add(words.say("Ways of use"), "\(words.actions(after.actions))")
         if let from = after.from { add(words.say("First day"), "\(words.start(from))") }
         let last: String = after.until.map { words.end($0) } ?? words.say("No last day")
         add(words.say("Last day"), "\(last)")
         if let limit = after.recordsADay { add(words.say("Daily limit"), "\(words.number(UInt64(clamping: limit)))") }
         if !withheldFields.isEmpty { add(words.say("Fields not given"), "\(isolated: records.titles(withheldFields))") }
-        let refused: [String] = before.actions.filter { !after.actions.contains($0) }
-        if !refused.isEmpty { add(words.say("Not allowed"), "\(words.actions(refused))") }
+        if !refusedActions.isEmpty { add(words.say("Not allowed"), "\(words.actions(refusedActions))") }
         var held: [HTML] = []
         for grant in otherGrants { held.append(await item(grant)) }
         let nothing: String = words.say("nothing else of this dataset")
@@ -114,8 +114,9 @@ struct ApprovalCheck {
             let amount: String =
                 reaches.count == 1 ? reaches[0].amount(of: records.total, words) : words.say("these records")
             texts.append(
-                after.actions.contains("scan")
-                    ? words.say("\(key.title) is \(kind) data, and they can download it for \(amount).")
+                // Counts by prefix spell out every key.
+                after.actions.contains("scan") || after.actions.contains("count")
+                    ? words.say("\(key.title) is \(kind) data, and they can obtain it for \(amount).")
                     : words.say(
                         "\(key.title) is \(kind) data, and they can find out which ones are among these records."))
         }
@@ -136,6 +137,14 @@ struct ApprovalCheck {
         if after.condition != nil, reading.contains(where: { $0.condition == nil }) {
             texts.append(words.say("Your conditions do not limit their other rights, which cover all records."))
         }
+        let allowed: String = words.actions(
+            refusedActions.filter { name in otherGrants.contains { $0.actions.contains(name) } })
+        if !allowed.isEmpty {
+            texts.append(words.say("Their other rights allow what you do not allow here: \(allowed)."))
+        }
+        if after.recordsADay != nil, reading.contains(where: { $0.recordsADay == nil }) {
+            texts.append(words.say("The daily limit does not count what they read by their other rights."))
+        }
         for finding in preview.list("selfOpening") {
             let fields: String = records.titles(finding.list("fields").compactMap(\.string))
             let code: String = finding.text("opens")
@@ -151,7 +160,7 @@ struct ApprovalCheck {
 
     private func sample(_ reach: Reach) async -> HTML {
         let fields: [FieldDefinition] = after.fieldNames.compactMap { records.schema.field(named: $0) }
-        guard let found = await records.sample(reach.filter ?? "", fields: fields.map(\.id)) else {
+        guard let found = await records.sample(of: reach, fields: fields.map(\.id)) else {
             return Markup.warning(words.say("The data cannot be read at the moment"))
         }
         var columns: [[String]] = []

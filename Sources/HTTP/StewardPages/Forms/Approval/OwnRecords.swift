@@ -5,18 +5,20 @@ import Localization
 import Records
 import Wire
 
-/// Reads the dataset of an agreement as the owner's steward, within `QueryBounds`. These are ordinary reads: the
-/// disclosure log has the personal ones, under the steward's name and with the agreement's code as the case.
+/// Reads the dataset of an agreement as the owner's steward. These are ordinary reads: the disclosure log has
+/// the personal ones, under the steward's name and with the agreement's code as the case.
 ///
 /// A page is of use without them, so a failed read gives nil or less, and the page says so.
 struct OwnRecords: Sendable {
     /// The most codes of a list that a form offers whole, and the most that it offers of a longer one.
     static let wholeListCodes: Int = 300, offeredCodes: Int = 1_000
+    /// A page begins no further step of counting after this time. Only stewards ask, so it is longer than the public's.
+    private static let countMilliseconds: Double = 3_000
+    private static let answerMilliseconds: Int = 5_000
 
     let visit: Visit
     let dataset: DatasetDescription
     private let context: RequestContext
-    private let bounds = QueryBounds()
 
     init(of agreement: Agreement, _ visit: Visit) async throws(Problem) {
         let view: DatasetView = try await visit.caller.freshView(agreement.dataset)
@@ -41,22 +43,20 @@ struct OwnRecords: Sendable {
     }
 
     private func options(_ fields: [FieldID]? = nil) -> ReadOptions {
-        ReadOptions(fields: fields, context: context, deadline: .milliseconds(bounds.answerMilliseconds))
+        ReadOptions(fields: fields, context: context, deadline: .milliseconds(Self.answerMilliseconds))
     }
 
     // MARK: Records
 
-    /// Counts for each filter as far as the bounds reach. A tally with a token is a lower bound, and nil is unknown.
+    /// Counts for each filter as far as the time allows. A tally with a token is a lower bound, and nil is unknown.
     func counts(_ filters: [String], by group: String = "") async -> [CountTally?] {
         let began: MonotonicTime = MonotonicTime.now()
-        var steps: Int = 0
         var tallies: [CountTally?] = []
         for filter in filters {
             var tally: CountTally?
-            while tally?.token.isEmpty != true, steps < bounds.countSteps,
-                MonotonicTime.now().milliseconds(since: began) < Double(bounds.countMilliseconds)
+            while tally?.token.isEmpty != true,
+                MonotonicTime.now().milliseconds(since: began) < Self.countMilliseconds
             {
-                steps += 1
                 var sum: CountTally = tally ?? CountTally()
                 let step: Counted? = try? await visit.caller.client.countStep(
                     dataset.id, Selection(filter: filter), group: group, sum.token, options())
@@ -69,9 +69,11 @@ struct OwnRecords: Sendable {
         return tallies
     }
 
-    /// The first five records for which the filter holds, with these fields alone.
-    func sample(_ filter: String, fields: [FieldID]) async -> [Record]? {
-        await first(5, of: dataset.id, filter: filter, fields: fields)
+    /// The first five records with these fields alone. It asks for no more than were counted, so that the scan ends
+    /// no later than a count that was cut off.
+    func sample(of reach: Reach, fields: [FieldID]) async -> [Record]? {
+        guard let filter = reach.filter, let count = reach.count else { return nil }
+        return await first(Int(min(5, count)), of: dataset.id, filter: filter, fields: fields)
     }
 
     private func first(_ limit: Int, of id: DatasetID, filter: String = "", fields: [FieldID]) async -> [Record]? {
