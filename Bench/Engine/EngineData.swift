@@ -150,6 +150,25 @@ package final class EngineData {
         return (citizens, codes.compactMap { catalogue.principal(role: .consumer, agency: "see", system: $0)?.id })
     }
 
+    /// Adds the dataset `names` with a record for each. Returns its owner's plan.
+    func addNames(_ names: [String]) throws -> AccessPlan {
+        let fields: Document = [["name": "name", "kind": "string", "sensitivity": "internal"]]
+        try feed.change(.dataset, ["code": "names", "owner": "own", "class": "sharedOnRequest", "fields": fields])
+        let catalogue: Catalogue = try store.withReadView { view throws(StoreError) in view.catalogue }
+        guard let added = catalogue.dataset(code: "names"), let principal = catalogue.principal(owner) else {
+            throw EngineError("no dataset")
+        }
+        for first in stride(from: 0, to: names.count, by: 64) {
+            let puts: [WriteOperation] = (first..<min(first + 64, names.count)).map {
+                WriteOperation(kind: .put, dataset: added.id, key: Self.key($0), fields: [.init(FieldID(1), .string(names[$0]))])
+            }
+            let write = WriteCommand(
+                principal: owner, session: .none, sequence: 0, policyIndex: catalogue.policyIndex, operations: puts)
+            try feed.apply(.write(write))
+        }
+        return AccessPlan.compile(for: principal, dataset: added, in: catalogue, at: store.applied.time)
+    }
+
     /// Sessions of the owner, in whose turn `sessionEntries` puts.
     static let sessions = 4
 

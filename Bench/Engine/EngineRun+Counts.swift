@@ -36,10 +36,11 @@ extension EngineRun {
         var changePut64: Double
         var changePut1: Double
         var loggedLookup: Double
+        var searchedName: Double
 
-        package static let allocations = Bounds(get: 0.06, maskedGet: 0.06, filteredGet: 0.06, scanned: 0.01, put64: 0.2, put1: 2, sessionPut: 3.5, changePut64: 0.2, changePut1: 2.5, loggedLookup: 11)
+        package static let allocations = Bounds(get: 0.06, maskedGet: 0.06, filteredGet: 0.06, scanned: 0.01, put64: 0.2, put1: 2, sessionPut: 3.5, changePut64: 0.2, changePut1: 2.5, loggedLookup: 11, searchedName: 0.01)
         /// By callgrind, whose processor is the same on every machine.
-        package static let instructions = Bounds(get: 4_600, maskedGet: 5_300, filteredGet: 4_350, scanned: 1_370, put64: 7_550, put1: 12_850, sessionPut: 19_400, changePut64: 8_650, changePut1: 19_400, loggedLookup: 78_000)
+        package static let instructions = Bounds(get: 4_600, maskedGet: 5_300, filteredGet: 4_350, scanned: 1_370, put64: 7_550, put1: 12_850, sessionPut: 19_400, changePut64: 8_650, changePut1: 19_400, loggedLookup: 78_000, searchedName: 3_500)
     }
 
     /// A figure that does not depend on the machine, and its bound.
@@ -82,7 +83,10 @@ extension EngineRun {
         let lookups = try LoggedLookups(data, batches: 40)
         defer { lookups.stop() }
         let lookup = try measure(.count(counter, warmUp: 8, batches: 32), lookups.answer)
-        return counts + [count("logged lookup by an index", bounds.loggedLookup, lookup)]
+        counts.append(count("logged lookup by an index", bounds.loggedLookup, lookup))
+        let names = try NameQueries(data)
+        let searched = try measure(.count(counter, warmUp: 1, batches: 2)) { _ in try names.searchWords() }
+        return counts + [count("search for two words, per name", bounds.searchedName, searched)]
     }
 
     /// Of each put, where 16 entries are applied in a transaction.

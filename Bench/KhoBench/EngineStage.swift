@@ -29,6 +29,7 @@ enum EngineStage {
         // What the system has let go of while the records were made would be read from the disk, page by page, by whoever is measured first.
         var figures = try run.reads(rounds: rounds, seconds: seconds) { _ = FileMemory.restore(files) }
         if writes, !Signals.haveCome { figures += try run.puts(rounds: rounds, seconds: seconds) }
+        if !Signals.haveCome { figures += try run.queries(rounds: rounds, seconds: seconds) }
         let done: Int = figures[0].nanoseconds.count
         var result = EngineResult(
             beganAt: beganAt, environment: environment, records: records, recordBytes: data.recordBytes, rounds: done, seconds: seconds,
@@ -45,6 +46,11 @@ enum EngineStage {
     private static func aims(of result: EngineResult) -> [Aim] {
         let data = "\(Output.grouped(Double(result.records))) records"
         return result.figures.dropFirst().filter { $0.unit != EngineRun.put }.compactMap { figure in
+            // 1,000,000 a second are 100 ms for the first page of 100,000.
+            if let least = [EngineRun.searched: 3e6, EngineRun.sorted: 1e6][figure.unit] {
+                let names: String = Output.grouped(Double(EngineRun.names(beside: result.records)))
+                return Aim(name: "\(figure.name), \(names) records, one thread", atLeast: least, reached: 1e9 / max(1, figure.median), unit: "records/s")
+            }
             guard let share = result.share(figure) else {
                 return Aim(name: "\(figure.name), \(data), one thread", atLeast: 3_000_000, reached: 1e9 / max(1, figure.median), unit: "records/s")
             }
