@@ -102,23 +102,3 @@ package final class BatchSort {
         return ReadView.ScanEnd(lastKey: last, isComplete: goesOn && isAtEnd)
     }
 }
-
-extension ReadView {
-    /// Reads a range of the dataset for a sort. Ends at the first visible record beyond `search.visibleLeft`, so that
-    /// a refusal does not depend on where hidden records end a step.
-    func scanCounting(
-        _ search: inout QueryPlan, from start: Start, to end: [UInt8]?, prefix: [UInt8], examinedMax: Int, _ body: Found
-    ) throws(StoreError) -> ScanEnd {
-        let (query, plan, most): (Query, AccessPlan, Int) = (search.query, search.plan, search.visibleLeft ?? .max)
-        var (records, foldedBytes): (Int, Int) = (0, 0)
-        defer { search.visibleLeft = most - records }
-        return try scan(
-            from: start, to: end, prefix: prefix, through: plan, for: query.action, examinedMax: examinedMax
-        ) { key, record in
-            records += 1
-            if records > most { return false }
-            if record.answers(query, foldedBytes: &foldedBytes), !body(key, record) { return false }
-            return records + foldedBytes / QueryPlan.foldedBytesPerRecord < examinedMax
-        }
-    }
-}

@@ -55,11 +55,7 @@ extension ReadView {
             }
         }
         guard search.readsDataset else { return ScanEnd(lastKey: nil, isComplete: false) }
-        if search.visibleLeft != nil {
-            return try scanCounting(
-                &search, from: start, to: keys.to, prefix: keys.prefix, examinedMax: examinedMax, body)
-        }
-        return try scanDataset(search, from: start, to: keys.to, prefix: keys.prefix, examinedMax: examinedMax, body)
+        return try scanDataset(&search, from: start, to: keys.to, prefix: keys.prefix, examinedMax: examinedMax, body)
     }
 
     /// Reads the record of an entry, through the mask and the whole filter. False if `body` says so.

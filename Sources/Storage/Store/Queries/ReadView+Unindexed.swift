@@ -27,23 +27,27 @@ extension ReadView {
         return ScanEnd(lastKey: nil, isComplete: true)
     }
 
-    /// Reads a range of the dataset. A search for words ends sooner by the bytes that it folds.
+    /// Reads a range of the dataset. A search for words ends sooner by the bytes that it folds. A sort ends at the first
+    /// visible record beyond `search.visibleLeft`, so that its refusal does not depend on hidden records.
     func scanDataset(
-        _ search: borrowing QueryPlan, from start: Start, to end: [UInt8]?, prefix: [UInt8], examinedMax: Int,
+        _ search: inout QueryPlan, from start: Start, to end: [UInt8]?, prefix: [UInt8], examinedMax: Int,
         _ body: Found
     ) throws(StoreError) -> ScanEnd {
         let (query, plan): (Query, AccessPlan) = (search.query, search.plan)
-        guard query.filter?.hasWords == true else {
+        guard search.visibleLeft != nil || query.filter?.hasWords == true else {
             return try scan(
                 from: start, to: end, prefix: prefix, through: plan, for: query.action, examinedMax: examinedMax
             ) { key, record in record.answers(query) ? body(key, record) : true }
         }
         var (records, foldedBytes): (Int, Int) = (0, 0)
+        let most: Int = search.visibleLeft ?? .max
+        defer { search.visibleLeft? -= records }
         return try scan(
             from: start, to: end, prefix: prefix, through: plan, for: query.action, examinedMax: examinedMax
         ) { key, record in
-            if record.answers(query, foldedBytes: &foldedBytes), !body(key, record) { return false }
             records += 1
+            if records > most { return false }
+            if record.answers(query, foldedBytes: &foldedBytes), !body(key, record) { return false }
             return records + foldedBytes / QueryPlan.foldedBytesPerRecord < examinedMax
         }
     }
