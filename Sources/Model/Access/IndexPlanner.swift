@@ -51,7 +51,7 @@ package struct IndexPlanner {
     /// the row conditions compare to values.
     package func needsNoOther(than path: IndexPath) -> Bool {
         let columns = path.index.columns
-        return query.action == .scan && query.order == nil && path.isInKeyOrder && filter.comparesOnly(columns)
+        return !query.isCount && query.order == nil && path.isInKeyOrder && filter.comparesOnly(columns)
             && grants.allSatisfy { $0.condition.comparesOnly(columns) }
     }
 
@@ -65,12 +65,12 @@ package struct IndexPlanner {
         let isOrdered = query.order != nil
         if isOrdered, choices.count < index.columns.count { return .failure(.unboundBeforeOrder) }
         let isUnbounded = !isOrdered && IndexPath(index: index, ranges: narrowest).boundColumns == 0
-        if isUnbounded, query.action != .count { return .failure(.unbounded) }
+        if isUnbounded, !query.isCount { return .failure(.unbounded) }
         for depth in ((isOrdered ? choices.count : 1)...choices.count).reversed() {
             let bounding = named.intersection(fields(of: index.columns[..<depth]))
             var path = IndexPath(index: index, ranges: choices[depth - 1])
             guard implies(path, visibility(of: shown.union(bounding)), &work) else { continue }
-            if query.action == .count { path.entryFilter = entryFilter(of: path, &work) }
+            if query.isCount { path.entryFilter = entryFilter(of: path, &work) }
             return isUnbounded && path.entryFilter == nil ? .failure(.unbounded) : .success(path)
         }
         return .failure(isUnbounded ? .unbounded : .hiddenEntries)

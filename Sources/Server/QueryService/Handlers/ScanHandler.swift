@@ -51,6 +51,7 @@ struct ScanHandler {
                 throw .store(error)
             }
         }
+        if !isFirst { try checkFolding(step.plan) }
         dropOutdatedRows(step.plan, view)
         if search.lacksIndex { return try sort(step, &search, isFirst: isFirst, since: stepBegan, view) }
         scan.sort.batch = nil
@@ -98,6 +99,13 @@ struct ScanHandler {
         guard isFull || sort.isDrained else { return continueBatch(from: start, began: began, step.plan, view) }
         let info: ReplyInfo = exchange.info(view, step.plan.schema.version, with: scan.partial?.basis)
         try scan.send(isComplete: sort.isAtEnd && scan.batch.omission == nil, info, step.plan, exchange, view)
+    }
+
+    /// Ends a scan like its token when `fold()` has changed its meaning. One that has sent nothing begins again.
+    private func checkFolding(_ plan: AccessPlan) throws(ReadRefusal) {
+        guard let folding = scan.folding, folding != plan.folding, scan.message.paging.mayFold else { return }
+        guard scan.isAtFirstBatch else { throw .error(WireError(.invalidToken)) }
+        if let partial = scan.partial { restartBatch(partial) }
     }
 
     /// Has the rows of earlier steps read again if the rights have changed since, or other data is personal now.

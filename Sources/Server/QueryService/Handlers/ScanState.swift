@@ -2,6 +2,7 @@ import Access
 import Core
 import Gate
 import Reads
+import Records
 import Store
 import Wire
 
@@ -42,6 +43,8 @@ final class ScanState {
     /// Records that may still be sent; nil for no limit.
     private var remaining: Int?
     var position: ReadView.Start = .at([])
+    /// The folding by which `position` was found; nil before the first step.
+    private(set) var folding: Folding?
     var partial: PartialBatch?
     var sort: ScanSort = ScanSort()
     var progress: SearchProgress = SearchProgress()
@@ -60,6 +63,9 @@ final class ScanState {
         credit = Int(message.credit)
         remaining = message.limit == 0 ? nil : Int(message.limit)
     }
+
+    /// Whether the client has no rows of it yet, by this request or an earlier one.
+    var isAtFirstBatch: Bool { uncounted.requests > 0 }
 
     /// Adds credit. Returns the first step of the next batch if that may begin now.
     func nextStep(granting batches: UInt16, on stream: UInt32) -> Request? {
@@ -89,6 +95,7 @@ final class ScanState {
     ) throws(ReadRefusal) -> Bool {
         let end: ReadView.ScanEnd = try exchange.gate.fill(
             batch, for: message, by: &search, from: position, limits: limits, examinedMax: examinedMax(), view)
+        folding = search.plan.folding
         if let last = end.lastKey { position = batch.omission == nil ? .after(last) : .at(last) }
         return end.isComplete
     }

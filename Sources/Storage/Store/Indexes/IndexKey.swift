@@ -90,7 +90,8 @@ package struct IndexKey: Sendable {
         for byte in text.utf8.prefix(Limits.indexTextBytes) { out.append(byte &+ 1) }
     }
 
-    private static func append(_ kind: ValueKind, _ content: RawSpan, folding: Folding?, to out: inout [UInt8]) {
+    /// Appends the column of a value's content.
+    static func append(_ kind: ValueKind, _ content: RawSpan, folding: Folding?, to out: inout [UInt8]) {
         out.append(1)
         let start = out.count
         switch kind {

@@ -56,8 +56,18 @@ struct IndexCommand: ParsableCommand {
             let served = await IndexCommand.askQueryNodes(.indexList, request, status, administration)
             output.print(Self.report(indexes, served: served))
             for index in indexes where index.replacedBy != nil {
-                StandardStreams.note(
-                    "index \(index.number) is replaced, and stays in force until its successor is built")
+                let hasTwin: Bool = indexes.contains {
+                    $0.number > index.number
+                        && ($0.dataset, $0.fields, $0.unique) == (index.dataset, index.fields, index.unique)
+                }
+                if hasTwin {
+                    StandardStreams.note(
+                        "index \(index.number) is rebuilt for level 4; no new index of its dataset serves fold() until all are rebuilt"
+                    )
+                } else {
+                    StandardStreams.note(
+                        "index \(index.number) is replaced, and stays in force until its successor is built")
+                }
             }
             for finding in indexes.flatMap(\.findings) { StandardStreams.warn(.relayed(finding)) }
             guard indexes.contains(where: { $0.state == .building }) else { return }
