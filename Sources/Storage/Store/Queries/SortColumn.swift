@@ -26,9 +26,7 @@ struct SortColumn {
             guard record.mask.contains(column.field) else { return false }
             record.withContent(of: column.field) { (content: UnsafeRawBufferPointer?) in
                 guard let content else { return IndexKey.append(Value.null, to: &out) }
-                var value: Value = (try? Value(kind: kind, content: RawSpan(_unsafeBytes: content))) ?? .null
-                if let folding = column.folding, let text = value.text { value = .string(Fold.text(text, by: folding)) }
-                IndexKey.append(value, to: &out)
+                IndexKey.append(kind, RawSpan(_unsafeBytes: content), folding: column.folding, to: &out)
             }
         }
         key.withUnsafeBytes { out.append(contentsOf: $0) }
