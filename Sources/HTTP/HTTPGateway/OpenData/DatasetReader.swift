@@ -157,7 +157,7 @@ struct DatasetReader {
             }
             // A node bounds the values of one step. Each value must also fit into an address.
             if isBounded,
-                tally.groups.keys.count(where: { !$0.isEmpty }) > Limits.webListedValues
+                tally.groups.keys.count(where: { !$0.isEmpty }) > Limits.valueGroups
                     || tally.groups.keys.contains(where: { $0.utf8.count > Limits.recordKeyBytes })
             {
                 tally = .refused

@@ -9,7 +9,7 @@ extension Limits {
     /// Values of one filter beside a table, and on one page of all its values.
     static let webFilterValues = 8, webListedValues = 1_000
     /// Records of a dataset up to which every column sorts, and text fields are tried as filters.
-    static let webSmallRecords: UInt64 = 100_000
+    static let webSmallRecords: UInt64 = UInt64(sortedRecords)
     /// Values of a text field that make it a filter.
     static let webTextFilterValues: ClosedRange<Int> = 2...30
     /// Conditions of one table, and the values of each. Together they stay within the limits of a filter.

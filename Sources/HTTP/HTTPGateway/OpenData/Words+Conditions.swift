@@ -79,7 +79,7 @@ extension Words {
 
     var countBy: String { say("Count by column") }
     var tooManyValues: String {
-        let most: String = number(UInt64(Limits.webListedValues))
+        let most: String = number(UInt64(Limits.valueGroups))
         return say("This column has over \(most) values, or very long ones. Select fewer records to count them.")
     }
     var unsorted: String { say("This table cannot be sorted by that column") }
