@@ -398,9 +398,9 @@ let testTargets: [Target] = [
     tests(
         "Tests/Server/QueryServiceTests",
         uses: [
-            "QueryService", "Stewardship", "Gate", "Reads", "Replica", "Disclosures", "SegmentLog", "Store", "AdminWire", "KhoClient",
-            "Wire", "TLSServer", "Transport", "Tokens", "Access", "Catalogue", "Records", "Cryptography", "Core",
-            "TestTLS", "TestSupport", nio,
+            "QueryService", "Stewardship", "Gate", "Reads", "Replica", "Disclosures", "SegmentLog", "Store",
+            "AdminWire", "KhoClient", "Wire", "TLSServer", "Transport", "Tokens", "Access", "Catalogue", "Records",
+            "Cryptography", "Core", "TestTLS", "TestSupport", nio,
         ]),
     tests("Tests/Server/GateTests", uses: ["Gate"]),
     tests(

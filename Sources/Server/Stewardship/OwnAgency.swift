@@ -49,17 +49,25 @@ struct OwnAgency {
     }
 
     /// A gateway through which the token may do more than use the stewards' pages: another one of its issuer, or its
-    /// own, if that also takes tokens that name no person.
+    /// own, if that also takes the tokens of systems.
     private func otherGateway(for bearer: Bearer) -> PrincipalID? {
         let gateways: [PrincipalID] = catalogue.issuer(bearer.issuer)?.gateways ?? []
         if let other = gateways.first(where: { $0 != bearer.gateway && catalogue.principal($0)?.active == true }) {
             return other
         }
         let servesSystems: Bool = catalogue.issuers.contains { issuer in
-            issuer.id != bearer.issuer && issuer.active && issuer.endUserClaim == nil
-                && issuer.gateways.contains(bearer.gateway)
+            issuer.id != bearer.issuer && issuer.active && issuer.gateways.contains(bearer.gateway)
+                && signsForSystems(issuer)
         }
         return servesSystems ? bearer.gateway : nil
+    }
+
+    /// Whether the issuer's tokens name no person, or can name a principal that is no steward.
+    private func signsForSystems(_ issuer: Issuer) -> Bool {
+        guard issuer.endUserClaim != nil, case .claim = issuer.consumer else { return true }
+        return catalogue.principals.contains { system in
+            system.active && !system.steward && system.identities.contains { $0.issuer == issuer.id }
+        }
     }
 }
 

@@ -119,6 +119,14 @@ import Testing
             let signed: Document = try await gateway.as(.token(token)).steward(.agency, endUser: "other")
             #expect(signed["endUser"] == "Lan" && signed["otherGateway"] == nil)
             #expect(signed["datasets"] == [])
+            let second: Document = [
+                "code": "second", "issuer": "second", "gateways": ["ops/bus"], "consumer": "sub", "endUser": "user",
+                "require": ["aud": "kho"], "keys": try Bus.keys("signer"),
+            ]
+            try await all.world.change(.issuer, second)
+            #expect(try await gateway.as(.token(token)).steward(.agency)["otherGateway"] == nil)
+            try await all.world.change(.principal, ["code": "new", "agency": "near", "identities": ["second": "n"]])
+            #expect(try await gateway.as(.token(token)).steward(.agency)["otherGateway"] == "ops/bus")
             try await all.world.change(.issuer, ["code": "bus", "gateways": ["ops/bus", "ops/other"]])
             #expect(try await gateway.as(.token(token)).steward(.agency)["otherGateway"] == "ops/other")
             for client in [plain, gateway, gateway.as(.anonymous)] {
