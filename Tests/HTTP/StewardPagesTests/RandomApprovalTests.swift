@@ -47,7 +47,10 @@ import Testing
         let found: [Record?]? = try? await consumer.multiGet(
             (1...12).map { Array(RandomApproval.key($0).utf8) }, from: id
         ).value
-        let listed: [Record]? = try? await consumer.scan(id).reduce(into: [Record]()) { $0.append($1) }
+        var listed: [Record]? = []
+        do {
+            for try await record in consumer.scan(id) { listed?.append(record) }
+        } catch { listed = nil }
         let count: UInt64? = try? await consumer.count(id).value
         let tried: [(name: String, words: String, works: Bool)] = [
             ("get", "look up", found != nil), ("scan", "list and download", listed != nil),
