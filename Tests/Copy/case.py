@@ -68,7 +68,9 @@ class Case(unittest.TestCase):
 
     def fill(self, numbers: range) -> None:
         rows = "".join(f"k{n:07},Hộ kinh doanh số {n},{n},{str(n % 2 == 0).lower()}\n" for n in numbers)
-        self.cluster.kho(f"import {self.code} -f - --exact --context owner", "key,string,int64,bool\n" + rows)
+        self.cluster.kho(
+            f"import {self.code} -f - --format csv --exact --context owner", "key,string,int64,bool\n" + rows
+        )
 
     def start(self, *options: str, launcher: tuple[str, ...] = ()) -> subprocess.Popen:
         command = [*launcher, sys.executable, "-m", "kho_copy", self.code, self.database.url]

@@ -12,7 +12,7 @@ import tempfile
 import time
 from collections.abc import Callable
 
-import kho
+from kho import Client
 
 _ports = itertools.count(int(os.environ["KHO_PORT"])) if "KHO_PORT" in os.environ else itertools.repeat(0)
 
@@ -81,23 +81,27 @@ class Cluster:
     def apply(self, *objects: dict) -> None:
         self.kho("apply -f -", "".join(f"---\n{json.dumps(each)}\n" for each in objects))
 
-    def client(self, name: str) -> kho.Client:
+    def client(self, name: str) -> Client:
         files = self.folder / "certificates"
         identity = {"certificate": files / f"{name}.crt", "key": files / f"{name}.key", "authority": files / "ca.crt"}
-        return kho.Client(self.endpoints.values(), deadline=60, **identity)
+        return Client(self.endpoints.values(), deadline=60, **identity)
 
     def start(self, *names: str) -> None:
-        logs = [self.folder / f"{name}.log" for name in names]
-        for name, path in zip(names, logs, strict=True):
-            with path.open("w") as log:
+        for name in names:
+            with (self.folder / f"{name}.log").open("w") as log:
                 command = ["khod", "--config", f"{name}.toml"]
                 self.nodes[name] = subprocess.Popen(command, stderr=log, cwd=self.folder, env=self.environment)
-        until(lambda: all("] ready\n" in path.read_text() for path in logs))
+        until(lambda: all(map(self._is_ready, names)))
 
     def stop(self, *names: str) -> None:
         """Kills these nodes, or all."""
         for name in names or list(self.nodes):
             kill(self.nodes.pop(name))
+
+    def _is_ready(self, name: str) -> bool:
+        log = (self.folder / f"{name}.log").read_text()
+        assert self.nodes[name].poll() is None, log
+        return "] ready\n" in log
 
     def _configure(self, name: str) -> None:
         self.kho(f"cert node --name {name} --host 127.0.0.1")
@@ -108,6 +112,7 @@ class Cluster:
             data = "nodes/{name}/data"
             [listen]
             peer = "127.0.0.1:{port()}"
+            metrics = "127.0.0.1:{port()}"
             admin = "{self.admin[name]}"
             {client}
             [tls]

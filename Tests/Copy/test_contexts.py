@@ -35,7 +35,7 @@ class Contexts(unittest.TestCase):
     def test_the_layers_are_those_of_kho(self):
         for variables in ({}, {"KHO_CONTEXT": "b"}, {"KHO_ENDPOINTS": "x, y:2", "KHO_CERT": "c", "KHO_KEY": "k"}):
             os.environ |= variables
-            rows = json.loads(subprocess.check_output(["kho", "context", "show", "-o", "json"]))
+            rows = json.loads(subprocess.check_output(["kho", "context", "show", "-o", "json"]))["settings"]
             shown = {row["setting"]: row["value"] for row in rows if row["setting"] in contexts.VARIABLES}
             self.assertEqual(contexts.settings(None), shown)
 

@@ -24,7 +24,7 @@ class SQLite(Case):
         self.assertEqual(len(self.rows()), 6)
         self.cluster.kho(f"agreement pause {self.code}-a --cancel")
         until(lambda: self.progress()["state"] == "whole")
-        self.cluster.kho(f"agreement revoke {self.code}-a --yes")
+        self.cluster.kho(f"agreement revoke {self.code}-a")
         self.assertEqual((process.wait(120), self.rows(), self.progress()["state"]), (3, [], "revoked"))
 
     def test_a_suspension_deletes_only_on_request(self):
@@ -32,7 +32,7 @@ class SQLite(Case):
         self.cluster.kho(f"agreement suspend {self.code}-a")
         self.assertIn("is gone", self.copy(status=3))
         self.assertEqual(len(self.rows()), 6)
-        self.copy(DELETE, status=3)
+        self.copy(DELETE, "--anew", status=3)
         self.assertEqual(self.rows(), [])
         self.cluster.kho(f"agreement approve {self.code}-a")
         self.copy_and_check()
@@ -47,6 +47,13 @@ class SQLite(Case):
                 self.assertIn("2099", self.copy(DELETE, status=75))
                 self.assertEqual(self.rows(), before)
                 self.cluster.kho(f"{paused} --cancel")
+
+    def test_a_pause_does_not_keep_a_field_that_was_taken_away(self):
+        self.copy()
+        self.grant(fields=["string"])
+        self.grant("b", fields=["bool"])
+        self.cluster.kho(f"agreement pause {self.code}-a {PAUSE}")
+        self.copy_and_check()
 
     def test_a_wrong_or_deactivated_caller_deletes_nothing(self):
         process = self.follow()

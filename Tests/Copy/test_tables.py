@@ -100,8 +100,8 @@ class Tables:
         process = self.start("--anew")
         until(lambda: self.progress()["state"] == "copying")
         kill(process)
-        process, counts = self.start(), set()
-        until(lambda: counts.add(len(self.rows())) or process.poll() is not None)
+        process, counts, count = self.start(), set(), "SELECT count(*) AS n FROM copy"
+        until(lambda: counts.add(self.database.run(count)[0]["n"]) or process.poll() is not None)
         self.assertEqual(counts - {50_006}, {6})
         self.assertNotIn("new copy", self.log.read_text())
         self.check()

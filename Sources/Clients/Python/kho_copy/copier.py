@@ -58,7 +58,7 @@ class Copier:
                 # An open connection hides everything from a deactivated principal too. Only a new one says which it is.
                 self._copy()
         except _NoRight as refusal:
-            raise self._refused(refusal.cluster) from None
+            raise self._refused(*refusal.args) from None
         except kho.KhoError as error:
             self._target.mark("paused" if error.number == PAUSED else "stale")
             if error.number in (PAUSED, LIMIT_REACHED):
@@ -80,7 +80,7 @@ class Copier:
             except kho.Denied as error:
                 if error.number != DENIED:
                     raise
-                raise _NoRight(self._origin(caller)[1]) from None
+                raise _NoRight(*self._origin(caller)) from None
 
     def _answers(self, caller: kho.Caller) -> Iterator[kho.Changes]:
         """Never ends. KHO-2003 comes out of it only if the caller may not even scan."""
@@ -162,11 +162,13 @@ class Copier:
     def _check_pause(self, dataset: kho.Dataset) -> None:
         """A node would go on by the caller's other rights, and the table would lose columns for the pause's days."""
         held = {each.number for each in self._progress.columns if each.is_shown}
-        for field, until in dataset.paused_fields:
-            if field.number in held and not self._options.anew:
-                error = kho.Denied(f"sharing is paused: until {until}", PAUSED)
-                error.vietnamese = "việc chia sẻ đang tạm ngừng"
-                raise error
+        lost = held - {each.number for each in described(dataset)}
+        ends = {field.number: until for field, until in dataset.paused_fields}
+        # A field that is lost for another reason must leave the table now.
+        if lost and lost <= ends.keys() and not self._options.anew:
+            error = kho.Denied(f"sharing is paused: until {max(ends[each] for each in lost)}", PAUSED)
+            error.vietnamese = "việc chia sẻ đang tạm ngừng"
+            raise error
 
     def _store(self, caller: kho.Caller, answer: kho.Changes) -> None:
         assert answer.dataset is not None
@@ -210,10 +212,10 @@ class Copier:
             f"{name} là bản sao từ một cụm khác; hãy kiểm tra --context hoặc thay các dòng bằng --anew",
         )
 
-    def _refused(self, cluster: str) -> Failure:
+    def _refused(self, principal: str, cluster: str) -> Failure:
         """The right is gone only if the cluster that gave the copy refuses the principal that got it."""
         code, name = self._options.dataset, self._progress.name
-        if self._options.anew or self._progress.clusters[-1:] != [cluster]:
+        if self._progress.principal != principal or self._progress.clusters[-1:] != [cluster]:
             self._target.mark("stale")
             return Failure(
                 Exit.DENIED,
@@ -234,10 +236,7 @@ class Copier:
 
 
 class _NoRight(Exception):
-    """The cluster of this id refuses a scan, and no pause is the reason."""
-
-    def __init__(self, cluster: str) -> None:
-        self.cluster = cluster
+    """A scan is refused, and no pause is the reason. The arguments are the principal and the cluster's id."""
 
 
 def _can_follow(dataset: kho.Dataset) -> bool:

@@ -81,11 +81,11 @@ class Database(abc.ABC):
         with self.failures():
             self.connection.cursor().executemany(statement, rows)
 
-    def attempt(self, statement: str) -> bool:
-        """Runs a statement within a transaction, which goes on if the database refuses the statement."""
+    def drop_column(self, table: str, column: str) -> bool:
+        """False if a view or the like needs the column. The transaction goes on then."""
         self.run("SAVEPOINT attempt")
         try:
-            self.run(statement)
+            self.run(f"ALTER TABLE {self.quoted(table)} DROP COLUMN {self.quoted(column)}")
         except Transient:
             raise
         except Failure:

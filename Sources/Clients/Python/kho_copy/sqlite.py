@@ -1,5 +1,6 @@
 """SQLite, by Python's own module."""
 
+import contextlib
 import datetime
 import decimal
 import json
@@ -71,6 +72,23 @@ class SQLite(Database):
 
     def columns(self, table: str) -> list[str]:
         return [row[0] for row in self.run("SELECT name FROM pragma_table_info(?)", [table])]
+
+    def drop_column(self, table: str, column: str) -> bool:
+        # SQLite would drop a column that a view names in quotation marks. The view then shows the name as a text.
+        uses = set()
+
+        def note(action: int, *names: str | None) -> int:
+            uses.add((action, *names[:2]))
+            return sqlite3.SQLITE_OK
+
+        views = self.run("SELECT name FROM sqlite_schema WHERE type = 'view'")
+        self.connection.set_authorizer(note)
+        for (view,) in views:
+            # A view may need an extension that only its readers load.
+            with contextlib.suppress(Failure):
+                self.run(f"SELECT * FROM {self.quoted(view)} LIMIT 0")
+        self.connection.set_authorizer(None)
+        return (sqlite3.SQLITE_READ, table, column) not in uses and super().drop_column(table, column)
 
     def lock(self, name: str) -> bool:
         # An empty database serves as the lock file, since SQLite's locks work on every system.

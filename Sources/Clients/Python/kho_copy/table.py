@@ -77,7 +77,7 @@ class Table:
         database, alter = self.database, f"ALTER TABLE {self._quoted}"
         kept = successors(self.columns, columns, same_numbers)
         for name, column in self.columns.items():
-            if name not in kept and not database.attempt(f"{alter} DROP COLUMN {database.quoted(name)}"):
+            if name not in kept and not database.drop_column(self.name, name):
                 kept[name] = dataclasses.replace(column, is_shown=False)
         table = Table(database, self.name, columns + [each for each in kept.values() if not each.is_shown])
         names = {column: name for name, column in table.columns.items()}

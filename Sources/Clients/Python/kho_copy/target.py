@@ -50,7 +50,8 @@ class Target:
                 self._may_lack_values |= not self._table.write(answer.rows)
                 progress.records += self._table.count_keys(answer.rows)
             progress.position = answer.position.hex()
-            progress.state = "whole" if answer.whole else "copying"
+            if answer.whole or progress.state != "revoked":
+                progress.state = "whole" if answer.whole else "copying"
             if answer.whole:
                 progress.whole_at = self._database.stored(datetime.datetime.now(datetime.UTC))
             progress.save(self._database)
@@ -59,8 +60,8 @@ class Target:
             self._report_unstored()
 
     def mark(self, state: State) -> None:
-        """Tells readers why the table is not being updated."""
-        if self.progress.principal:
+        """Tells readers why the table is not being updated. Only a whole copy ends the state `revoked`."""
+        if self.progress.principal and self.progress.state != "revoked":
             self.progress.state = state
             self.progress.save(self._database)
 
