@@ -16,6 +16,7 @@ import Testing
         try world.declare(indexes)
         try world.finishSteps()
         try world.apply(.level(level, actor: Fixture.admin))
+        try world.finishSteps()
         return world
     }
 
