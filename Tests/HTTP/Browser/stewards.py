@@ -1,7 +1,8 @@
 """Two stewards use every page and form, in both languages, signed in by Apache at an OpenID provider."""
 
 # apt: apache2-bin libapache2-mod-auth-openidc openssl
-# pip: oidc-provider-mock==0.3.4
+# The provider fails with authlib 1.10.
+# pip: oidc-provider-mock==0.3.4 authlib==1.6.12
 
 import datetime
 import http.server
@@ -254,7 +255,7 @@ def main(rig: Rig) -> None:
         sign_on.sign_in(tax, "tax", home)
         share(rig, owner, tax)
         use_the_rest(owner, tax)
-    audit = [line for file in rig.folder.rglob("audit*") if file.is_file() for line in file.read_text().splitlines()]
+    audit = [line for file in rig.folder.rglob("audit.jsonl") for line in file.read_text().splitlines()]
     for verb, person, count in ("propose", tax, 6), ("pause", owner, 2), ("revoke", owner, 2), ("approve", owner, 6):
         named = [person.name in line for line in audit if f'"agreement.{verb}"' in line]
         check(f"the audit lines of {verb} name the person", named, [True] * count)

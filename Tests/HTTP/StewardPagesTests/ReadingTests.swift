@@ -58,7 +58,7 @@ import Testing
         try office.agreement("yes", state: "approved")
         try await expect("yes", "in force", owner: ["approve", "pause", "suspend", "revoke"])
         try office.cluster.command(["agreement", "suspend", "yes"])
-        try await expect("yes", "suspended", owner: ["revoke"])
+        try await expect("yes", "suspended", owner: ["suspend", "revoke"])
     }
 
     @Test func theConsumerSeesEndsAndPausesButNoCondition() async throws {

@@ -38,7 +38,7 @@ struct AgreementPage {
             <p class="kind">\(kind)</p>
             <h1>\(isolated: agreement.datasetName)</h1>
             <p>\(words.tag(agreement)) \(outlook)</p>
-            \(pauses)\(facts)<h2>\(words.say("Fields"))</h2>
+            \(facts)\(pauses)<h2>\(words.say("Fields"))</h2>
             \(fields)<h2>\(words.say("Purpose"))</h2>
             \(Markup.quotation(agreement.purpose))
             \(history)\(Markup.verbs(words.say("What you can do"), isOwner ? ownersVerbs : consumersVerbs))
@@ -113,7 +113,9 @@ struct AgreementPage {
             return [
                 verb("resume", words.say("Resume"), words.say("Put it in force again, on the same terms.")), revoke,
             ]
-        case .suspended: return [revoke]
+        case .suspended:
+            let effect: String = words.say("Suspend it yourself too, so that it is not resumed without your letter.")
+            return [verb("suspend", words.say("Suspend"), effect), revoke]
         case .refused, .withdrawn, .revoked, .ended: return []
         }
     }
