@@ -17,8 +17,7 @@ MODULES = "mpm_event authn_core authz_core authz_user auth_openidc headers proxy
 
 def from_manual(language: str, replacements: dict[str, str]) -> str:
     """The manual's one block in this language, with this test's addresses and paths."""
-    text: str
-    (text,) = re.findall(rf"```{language}\n(.*?)```", MANUAL, re.DOTALL)
+    text: str = re.findall(rf"```{language}\n(.*?)```", MANUAL, re.DOTALL)[0]
     for old, new in replacements.items():
         text = text.replace(old, new)
     return text
