@@ -4,6 +4,7 @@ import KhoClient
 import Records
 import Store
 import TestSupport
+import TestTLS
 import Testing
 import Wire
 
