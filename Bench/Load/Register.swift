@@ -29,7 +29,7 @@ package enum Register {
     package static var markedLetters: (written: String, folded: String) {
         let words = (familyNames + middleNames + givenNames).map { String(decoding: $0.written, as: UTF8.self) }
         let letters = Set(words.flatMap(\.unicodeScalars)).filter { !$0.isASCII }.sorted().map { String($0) }
-        return (letters.joined(), letters.map(Fold.text).joined())
+        return (letters.joined(), letters.map { Fold.text($0) }.joined())
     }
 
     /// Appends a field from `citizenField` to `holderField`.
