@@ -36,6 +36,11 @@ enum ExampleRegister {
         return [list, register]
     }
 
+    /// The principal for which the commune asks.
+    static var system: Document {
+        ["code": .string(consumer.system), "agency": .string(consumer.agency), "name": "Hệ thống một cửa"]
+    }
+
     /// The commune asks for more than it needs.
     static var proposal: Document {
         [

@@ -31,7 +31,7 @@ package struct LinkSignOn {
     /// The principal of an agency's steward.
     package static func steward(of agency: String) -> Document {
         [
-            "code": "dau-moi", "agency": .string(agency), "name": "Cán bộ đầu mối", "steward": true,
+            "code": "dau-moi", "agency": .string(agency), "name": "Đầu mối", "steward": true,
             "identities": .object([.init(issuer, .string(agency))]),
         ]
     }

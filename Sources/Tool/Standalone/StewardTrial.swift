@@ -61,10 +61,7 @@ struct StewardTrial: Sendable {
             ("principal", LinkSignOn.steward(of: FirstAgency.code)),
             ("agency", ["code": .string(consumer.agency), "name": .string(consumer.name)]),
             ("principal", LinkSignOn.steward(of: consumer.agency)),
-            (
-                "principal",
-                ["code": .string(consumer.system), "agency": .string(consumer.agency), "name": "Hệ thống một cửa"]
-            ),
+            ("principal", ExampleRegister.system),
         ]
         for dataset in ExampleRegister.datasets where !datasets.contains(dataset["code"]?.string ?? "") {
             objects.append(("dataset", dataset))

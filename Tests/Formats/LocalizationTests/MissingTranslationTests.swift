@@ -14,7 +14,7 @@ import Testing
     ]
     /// Sample data, and the part of the Swift client that `kho` does not call.
     private static let exceptions =
-        ["Standalone/ExampleWorkbook", "KhoClient/ByName/"]
+        ["Standalone/ExampleWorkbook", "Standalone/ExampleRegister", "KhoClient/ByName/"]
     /// Code before texts that only programmers and the log see.
     private static let unseen = [
         "invariant(", "unreachable(", ".invalid(at:", "logger.", "DemoFailure(", "expected:",

@@ -39,7 +39,7 @@ import Testing
         let wider: [(Document, String)] = [
             (["fields": ["name", "district"]], "fields[1]"), (["fields": "*"], "fields"), (["fields": []], "fields"),
             (["until": "2027-04-01"], "until"), (["recordsADay": 51], "recordsADay"),
-            (["actions": ["scan"]], "actions"),
+            (["actions": ["scan"]], "actions[0]"),
             (["consumerAgency": "c"], "consumerAgency"),
         ]
         for (members, place) in wider {
