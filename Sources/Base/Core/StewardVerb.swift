@@ -47,11 +47,12 @@ package enum StewardVerb: String, CaseIterable, Sendable {
     /// Whether the verb announces or cancels a pause.
     package var isPause: Bool { self == .pauseAgreement || self == .pauseDataset }
 
-    /// Whether the verb is the owner's, who may say by `seen` which state of the object it is meant for.
-    package var takesSeen: Bool { self != .propose && self != .withdraw }
+    /// Whether the owner may say by `seen` which state of the object the verb is meant for.
+    package var takesSeen: Bool { self == .approve || self == .review || isPause }
 
     /// The members that a steward may send beside `code`. The node compares `seen`, and keeps it out of the log.
-    package var members: [Member] { loggedMembers(at: .newest) + (takesSeen ? [.seen] : []) }
+    /// Over HTTP a review has the body of the verbs without `seen`.
+    package var members: [Member] { loggedMembers(at: .newest) + (takesSeen && self != .review ? [.seen] : []) }
 
     private func loggedMembers(at level: Level) -> [Member] {
         switch self {

@@ -42,7 +42,7 @@ struct OpenAPIStewardship {
 
     var schemas: [Document.Member] {
         // One verb for each distinct body.
-        let verbs: [StewardVerb] = [.propose, .approve, .pauseAgreement, .refuse, .suspend, .withdraw]
+        let verbs: [StewardVerb] = [.propose, .approve, .pauseAgreement, .refuse, .withdraw]
         return verbs.map(body) + [Self.previewRequest] + Self.answers
     }
 
@@ -56,7 +56,7 @@ struct OpenAPIStewardship {
     private static func labels(of verb: StewardVerb) -> (summary: String, body: String) {
         switch verb {
         case .propose: ("Ask the owner of a listed dataset for access", "Proposal")
-        case .withdraw: ("Take back a proposal that has no answer yet", "Withdrawal")
+        case .withdraw: ("Take back a proposal that has no answer yet", "Reason")
         case .approve: ("Put an agreement into force; the members can only narrow it", "Approval")
         case .refuse: ("Refuse a proposal", "Refusal")
         case .suspend: ("Suspend an agreement until it is approved again", "Reason")

@@ -9,7 +9,7 @@ struct DryRun: Sendable {
     let command: StewardCommand
     /// The catalogue after the command.
     let outcome: Catalogue
-    /// The object's digest before the command; nil unless the asker acts for its owner.
+    /// The object's digest before the command; nil unless the verb takes it, and the asker acts for the owner.
     let seen: String?
     let answer: Document
     let isUnchanged: Bool

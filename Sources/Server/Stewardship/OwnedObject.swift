@@ -9,7 +9,7 @@ struct OwnedObject {
 
     init(_ dataset: Dataset, _ agreement: Agreement? = nil) { (self.dataset, self.agreement) = (dataset, agreement) }
 
-    /// The object that a command names; nil unless the asker acts for its owner.
+    /// The object of a verb that takes `seen`; nil unless the asker acts for its owner.
     init?(of command: StewardCommand, for asker: Asker, in catalogue: Catalogue) {
         guard command.verb.takesSeen, let code = command.document["code"]?.string else { return nil }
         let isDataset: Bool = command.verb.subject == .dataset
@@ -29,16 +29,9 @@ struct OwnedObject {
         return String(SHA256.digest(of: Document.array(parts).encoded()).description.prefix(32))
     }
 
-    /// The stamp that this verb replaces.
+    /// The stamp that such a verb replaces.
     func stamp(of verb: StewardVerb) -> Stamp? {
-        switch verb {
-        case .propose: agreement?.proposed
-        case .withdraw, .approve, .refuse, .revoke: agreement?.decided
-        case .suspend: agreement?.suspended
-        case .pauseAgreement: agreement?.pauses.last?.announced
-        case .pauseDataset: dataset.pauses.last?.announced
-        case .review: dataset.reviewed
-        case .confirm: dataset.confirmed
-        }
+        guard verb != .review else { return dataset.reviewed }
+        return verb.isPause ? (agreement?.pauses ?? dataset.pauses).last?.announced : agreement?.decided
     }
 }

@@ -156,7 +156,7 @@ import Testing
             #expect(
                 try await desk.use(.pauseDataset, ["code": "houses", "cancel": true, "seen": seen]) == .changedSinceSeen
             )
-            #expect(try await desk.use(.suspend, ["code": "stat-all", "seen": 5])?.code == .invalidRequest)
+            #expect(try await desk.use(.approve, ["code": "stat-all", "seen": 5])?.code == .invalidRequest)
         }
     }
 }
