@@ -92,7 +92,14 @@ class Browser:
         axe = Axe(self.driver)
         axe.inject()
         results = axe.run(options={"runOnly": {"type": "tag", "values": ["wcag2a", "wcag2aa", "wcag21aa"]}})
-        violations = [(rule["id"], node["html"]) for rule in results["violations"] for node in rule["nodes"]]
+        # HTML allows a div around a dt and its dd, which this release of axe does not know.
+        is_grouped = "return document.querySelector(arguments[0]).matches('dl > div > *')"
+        violations = [
+            (rule["id"], node["html"])
+            for rule in results["violations"]
+            for node in rule["nodes"]
+            if rule["id"] != "dlitem" or not self.driver.execute_script(is_grouped, node["target"][0])
+        ]
         check(f"{name}: passes {len(results['passes'])} rules of axe, and breaks none", violations, [])
         self._resize(DESKTOP_PIXELS)
 
