@@ -25,7 +25,7 @@ import Wire
         #expect(try await asker.scan(fields: [3]).error == paused)
         #expect(try await asker.scan(Selection(filter: "owner = 'x'")).error == paused)
         #expect(try await refusal { try await asker.count(Selection(filter: "owner = 'x'")) } == paused.number)
-        #expect(try await refusal { try await asker.page(order: "key DESC") } == paused.number)
+        #expect(try await refusal { try await asker.page(order: "owner") } == paused.number)
         #expect(try await asker.scan(fields: [1, 4, 9]).error == nil)
         let hidden: WireError? = try await asker.scan(Selection(filter: "owner = 'x' AND capital = 1")).error
         #expect(hidden?.position == 16)

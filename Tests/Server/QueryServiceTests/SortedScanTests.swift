@@ -68,22 +68,29 @@ import Wire
         await world.stop()
     }
 
-    @Test func eachLimitHasItsReason() async throws {
+    @Test func theLimitsOfRecordsAndOfTimeHaveTheirReasons() async throws {
         let world = try await World.logged { ($0.sortedRecords, $0.sortMilliseconds, $0.examinedMax) = (3, 0, 5) }
         let (owner, near) = (try await Asker(world, as: "own"), try await Asker(world, as: "near"))
-        func reason(_ asker: Asker, _ filter: String = "") async throws -> String? {
-            let error: WireError? = try await failure { try await asker.page(filter, order: "name") }
+        func reason(_ asker: Asker) async throws -> String? {
+            let error: WireError? = try await failure { try await asker.page(order: "name") }
             return error?.number == WireError.noIndex.number ? error?.detail : nil
         }
         #expect(try await reason(owner) == "a sort without an index reads at most 3 records")
         #expect(try await reason(near) == "a sort without an index takes at most 0 ms")
+        await world.stop()
+    }
+
+    @Test func aTokenHoldsTheLongestKeyThatIsSortedBesideALongText() async throws {
+        let world = try await World.logged(houses: 0)
+        let owner = try await Asker(world, as: "own")
         let name: Value = .string(String(repeating: "n", count: 200))
         for key in ["x", "y", "zz"].map({ Array(($0 + String(repeating: "k", count: 392)).utf8) }) {
             try await world.write(
                 WriteOperation(
                     kind: .put, dataset: world.dataset("houses"), key: key, fields: [.init(FieldID(1), name)]))
         }
-        #expect(try await reason(owner, "key > 'x'") == "a sort without an index takes keys of at most 393 bytes")
+        let error: WireError? = try await failure { try await owner.page(order: "name") }
+        #expect(error?.detail == "a sort without an index takes keys of at most 393 bytes")
         let token: [UInt8] = try await owner.page("key BETWEEN 'x' AND 'z'", order: "name", limit: 1).token
         #expect(token.count == PageToken.bytes)
         #expect(try await owner.page("key BETWEEN 'x' AND 'z'", order: "name", after: token).rows.count == 1)
