@@ -49,7 +49,7 @@ import Testing
         }
         #expect(try await isWaiting("forged"))
         #expect(try await owner.post(path, fields, headers: [origin]).status == 303)
-        try office.cluster.command(["agreement", "revoke", "forged", "--yes"])
+        try office.cluster.command(["agreement", "revoke", "forged"])
     }
 
     @Test func aLinkFillsInNothingAndChangesNothing() async throws {
@@ -107,7 +107,7 @@ import Testing
             #expect(text.contains("list and download Which records All records Last day 31/12/2090 Daily limit 5 "))
             #expect(!text.contains("Vốn"))
         }
-        try office.cluster.command(["agreement", "revoke", "edited", "--yes"])
+        try office.cluster.command(["agreement", "revoke", "edited"])
     }
 
     @Test func anotherAgencysCodeGivesThePageOfAMissingOne() async throws {
