@@ -121,7 +121,7 @@ class Datasette(Site):
         self.enter("#_search", words)
 
     def narrow(self, column: str, operator: str, value: str) -> None:
-        self.choose("[name=_filter_column]", column)
+        Select(self.browser.find("[name=_filter_column]")).select_by_visible_text(column)
         self.choose("[name=_filter_op]", operator + ("" if value else "__1"))
         self.enter("[name=_filter_value]", value)
 

@@ -53,7 +53,14 @@ class Browser:
         options = Options()
         options.binary_location = "/usr/bin/chromium"
         # Chromium's sandbox does not start as root, or in most containers.
-        for flag in "headless", "no-sandbox", "disable-dev-shm-usage", "disable-gpu", "no-proxy-server":
+        for flag in (
+            "headless",
+            "no-sandbox",
+            "disable-dev-shm-usage",
+            "disable-gpu",
+            "no-proxy-server",
+            "hide-scrollbars",
+        ):
             options.add_argument(f"--{flag}")
         options.add_argument("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.0.0.1")
         self.driver = WebDriver(options, Service("/usr/bin/chromedriver"))

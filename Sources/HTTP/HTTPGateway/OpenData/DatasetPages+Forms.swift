@@ -14,7 +14,7 @@ extension DatasetPages {
         var (label, hint) = (words.beginsWith, words.beginningHint)
         if dataset.hasQuestions {
             let worded: [FieldDefinition] = dataset.worded
-            let isAll: Bool = worded.count > dataset.searched.count
+            let isAll: Bool = worded.count > dataset.searched.count && dataset.codeLists.isEmpty
             let all: HTML = options([("", isAll ? words.allTexts : words.mainTexts)], chosen: chosen)
             list = "\(all)<optgroup label=\"\(words.beginningOf)\">\(list)</optgroup>"
             label = words.searchFor

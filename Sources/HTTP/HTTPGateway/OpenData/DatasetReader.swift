@@ -38,7 +38,8 @@ struct DatasetReader {
             for field in dataset.filtered { listing.filters.append(await counts(of: field, listing.choice)) }
         }
         listing.total = await total(of: listing)
-        listing.isSmall = await isSmall()
+        let small: Bool? = await isSmall()
+        (listing.isSmall, listing.hasAllFilters) = (small == true, small != nil)
         if hasFilters, listing.isSmall { await addTextFilters(to: &listing) }
         let offered = listing.filters.flatMap { counts in
             counts.frequent(with: nil).map { RecordChoice.Filter(field: counts.field, value: $0) }
@@ -92,12 +93,13 @@ struct DatasetReader {
         FieldCounts(field: field, tally: await tally(choice.filtering(field, by: nil), by: field))
     }
 
-    /// Whether the node sorts and groups the whole dataset without an index. False while its size is not known.
-    private mutating func isSmall() async -> Bool {
+    /// Whether the node sorts and groups the whole dataset without an index. Nil while its size is not known.
+    private mutating func isSmall() async -> Bool? {
         guard dataset.hasQuestions else { return false }
         if let figures = dataset.published.figures { return figures.records <= Limits.webSmallRecords }
         let all: Tally = await tally(RecordChoice(of: dataset), by: nil) { $0.records > Limits.webSmallRecords }
-        return all.isComplete && all.records <= Limits.webSmallRecords
+        guard all.records <= Limits.webSmallRecords else { return false }
+        return all.isComplete ? true : nil
     }
 
     /// Adds the text fields with a few values that repeat. The whole dataset decides, so that filters do not come and
