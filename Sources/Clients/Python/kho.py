@@ -1244,6 +1244,15 @@ _DTYPES: Final = {
 }
 
 
+def _series(pandas: Any, values: list[Any], dtype: object) -> Any:
+    # Times go through numpy: pandas 2.0 converts them by nanoseconds, which end in the year 2262.
+    array = sys.modules["numpy"].array
+    if dtype == _DTYPES["timestamp"]:
+        naive = [each and each.replace(tzinfo=None) for each in values]
+        return pandas.Series(array(naive, "datetime64[ms]")).dt.tz_localize("UTC")
+    return pandas.Series(array(values, dtype) if dtype == _DTYPES["date"] else values, dtype=dtype)
+
+
 def _content(value: Value, kind: str, scale: int) -> tuple[int, bytes | None]:
     """A value for a field of this kind, as kind and content. A value of another kind goes as what it is: the node
     judges."""
@@ -2135,7 +2144,7 @@ class Caller:
         index, series = pandas.Index(keys, dtype="string", name=known.dataset.key_name), {}
         for name, values in columns.items():
             dtype = object if Hidden in map(type, values) else _DTYPES.get(known.fields[name].kind, object)
-            series[name] = pandas.Series(values, index=index, dtype=dtype)
+            series[name] = _series(pandas, values, dtype).set_axis(index)
         return pandas.DataFrame(series, index=index)
 
     def _scan(

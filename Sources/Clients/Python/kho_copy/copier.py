@@ -55,7 +55,7 @@ class Copier:
             try:
                 self._copy()
             except _NoRight:
-                # An open connection hides everything from a deactivated principal too. Only a new one says which it is.
+                # A refusal may delete rows, so a new connection must confirm it: the right may be back already.
                 self._copy()
         except _NoRight as refusal:
             raise self._refused(*refusal.args) from None
