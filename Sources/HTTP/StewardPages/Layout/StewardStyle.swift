@@ -18,7 +18,7 @@ enum StewardStyle {
         .menu a:hover { border-color: var(--line) }
         .menu a[aria-current] { color: inherit; font-weight: 600; border-color: var(--link) }
         @media (max-width: 40rem) { .account { margin: 0; flex-basis: 100% } .menu { column-gap: 1rem } }
-        @media print { .menu, .language, .buttons, .verbs { display: none } }
+        @media print { .menu, .language, .buttons, .verbs { display: none } #form { display: block } }
         """
 
     private static let content: String = """
@@ -35,7 +35,8 @@ enum StewardStyle {
           margin: .75rem 0 }
         .verbs .button { text-align: center } .verbs p { margin: 0 }
         .field-list { max-width: 44rem; font-size: 1rem } .field-list tbody th { overflow-wrap: anywhere }
-        .field-list small { display: block } .field-list .tag { white-space: nowrap }
+        .field-list small, .choice small { display: block } .field-list :is(.tag, thead th) { white-space: nowrap }
+        #main #form dl div { display: grid; row-gap: 0; margin: 0 }
         @media (max-width: 40rem) { .verbs li { grid-template-columns: 1fr; justify-items: start } }
         """
 }

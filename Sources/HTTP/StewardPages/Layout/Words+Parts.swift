@@ -44,6 +44,12 @@ extension Words {
         return "\(lines)"
     }
 
+    /// The link to the form for pauses; nothing if the pause is the data centre's, which a steward cannot change.
+    func verb(for pause: Pause?, link: String, _ effect: String) -> HTML {
+        guard let pause else { return Markup.verb(say("Pause"), link: link, effect) }
+        return pause.announced.isBySteward ? Markup.verb(say("Change or end the pause"), link: link, effect) : ""
+    }
+
     /// A pause that is announced or in force; nothing for nil.
     func notice(_ pause: Pause?) -> HTML {
         guard let pause else { return "" }

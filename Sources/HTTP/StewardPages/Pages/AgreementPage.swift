@@ -101,8 +101,8 @@ struct AgreementPage {
         case .inForce, .notBegun, .paused:
             return [
                 verb("approve", words.say("Narrow"), words.say("Give fewer fields or records, or for a shorter time.")),
-                verb(
-                    "pause", agreement.pause == nil ? words.say("Pause") : words.say("Change or end the pause"),
+                words.verb(
+                    for: agreement.pause, link: visit.link("\(agreement.path)/pause"),
                     words.say("Stop it for days that you announce, such as for maintenance. It resumes by itself.")),
                 verb(
                     "suspend", words.say("Suspend"),

@@ -36,8 +36,8 @@ struct DatasetPage {
             Markup.verb(
                 words.say("Confirm"), link: link + "/confirm",
                 words.say("Put on record that the records are up to date, although none has changed.")),
-            Markup.verb(
-                dataset.pause == nil ? words.say("Pause") : words.say("Change or end the pause"), link: link + "/pause",
+            words.verb(
+                for: dataset.pause, link: link + "/pause",
                 words.say("Close it to everybody else for days that you announce. It opens again by itself.")),
         ]
         return try await page(
