@@ -62,6 +62,9 @@ class Browser:
             "hide-scrollbars",
         ):
             options.add_argument(f"--{flag}")
+        # A scroll bar would cut off the right edge of a picture, and smooth scrolling only costs time.
+        for flag in "hide-scrollbars", "disable-smooth-scrolling":
+            options.add_argument(f"--{flag}")
         options.add_argument("--host-resolver-rules=MAP * ~NOTFOUND, EXCLUDE localhost, EXCLUDE 127.0.0.1")
         self.driver = WebDriver(options, Service("/usr/bin/chromedriver"))
         self.driver.set_script_timeout(120)
@@ -74,7 +77,10 @@ class Browser:
 
     def find(self, selector: str) -> WebElement:
         """The first element that matches a CSS selector. Raises if there is none."""
-        return self.driver.find_element(By.CSS_SELECTOR, selector)
+        found = self.driver.find_elements(By.CSS_SELECTOR, selector)
+        if not found:
+            raise AssertionError(f"{self.driver.current_url} has no {selector}: {self.texts('body')}")
+        return found[0]
 
     def texts(self, selector: str) -> list[str]:
         """The text of each element that matches a CSS selector, with single spaces between its words."""

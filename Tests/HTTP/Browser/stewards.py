@@ -104,7 +104,7 @@ def approve(owner: Person) -> None:
     )
     owner.look("approve-check")
     owner.press("sample")
-    check("the sample has no name", owner.browser.texts(".sample td"), ["Tân Yên"] * 5)
+    check("the sample has no name", owner.browser.texts(".sample td"), ["Tân Yên (tan-yen)"] * 5)
     owner.look("approve-sample")
     owner.press("commit")
 

@@ -4,6 +4,13 @@ from rig import Browser
 from selenium.webdriver.common.action_chains import ActionChains
 from selenium.webdriver.common.keys import Keys
 
+# The least number of Tabs from the focus to an element; negative if it comes earlier.
+DISTANCE = """
+const ends = [document.activeElement, arguments[0]], stop = 'a, button, select, textarea, [type=checkbox]:enabled';
+const stops = Array.from(document.querySelectorAll('*')).filter(each => ends.includes(each) || each.matches(stop));
+return stops.indexOf(ends[1]) - stops.indexOf(ends[0]);
+"""
+
 
 class Person:
     """Reaches each control by Tab, so one that a keyboard cannot reach fails the test."""
@@ -16,15 +23,13 @@ class Person:
         """Types into a control. Tab has selected the text that an input had."""
         driver, target = self.browser.driver, self.browser.find(selector)
         for _ in range(100):
-            position = driver.execute_script(
-                "return document.activeElement.compareDocumentPosition(arguments[0])", target
-            )
-            keys = ActionChains(driver)
-            if position == 0:
+            distance, keys = driver.execute_script(DISTANCE, target), ActionChains(driver)
+            if distance == 0:
                 keys.send_keys(text).perform()
                 return
-            is_before = position & 2
-            (keys.key_down(Keys.SHIFT) if is_before else keys).send_keys(Keys.TAB).key_up(Keys.SHIFT).perform()
+            if distance < 0:
+                keys.key_down(Keys.SHIFT)
+            keys.send_keys(Keys.TAB * abs(distance)).key_up(Keys.SHIFT).perform()
         raise AssertionError(f"Tab does not reach {selector} on {driver.title}")
 
     def enter(self, selector: str, text: str = "") -> None:
