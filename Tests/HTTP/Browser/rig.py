@@ -52,6 +52,7 @@ class Browser:
     def __init__(self, pictures: Path | None) -> None:
         options = Options()
         options.binary_location = "/usr/bin/chromium"
+        options.accept_insecure_certs = True  # The tests sign their own.
         # Chromium's sandbox does not start as root, or in most containers.
         for flag in (
             "headless",

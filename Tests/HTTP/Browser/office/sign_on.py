@@ -73,7 +73,5 @@ class SignOn:
         """Opens a page without a session, and signs in."""
         person.name = self._names.get(sub, "")
         person.browser.driver.execute_cdp_cmd("Network.clearBrowserCookies", {})
-        # Apache has the self-signed certificate from above.
-        person.browser.driver.execute_cdp_cmd("Security.setIgnoreCertificateErrors", {"ignore": True})
         person.browser.open(self.url + path)
         person.enter("input[name=sub]", sub)
