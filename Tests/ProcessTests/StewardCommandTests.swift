@@ -142,7 +142,9 @@ extension ProcessTests {
         try kho("agreement", "approve", code, "--dry-run", as: "tax", status: 77, says: "you are not a steward")
         try kho("agreement", "approve", code, "--actions=write", as: "owner", status: 65, says: "cannot add an action")
         try kho("agreement", "approve", code, "--seen=0", as: "owner", status: 65, says: "has changed since")
-        try kho("agreement", "refuse", code, "--reason=r", "--dry-run", as: "owner", says: "nothing was changed")
+        try kho("agreement", "show", code, says: "the consumer can download the keys")
+        let refusal = try kho("agreement", "refuse", code, "--reason=r", "--dry-run", as: "owner")
+        #expect(refusal.output.contains("would be updated") && refusal.errors.contains("nothing was changed"))
         let tried = try kho(
             "agreement", "approve", code, "--actions=get", "--dry-run", "-o", "json", as: "owner",
             says: "granted actions: get\n")

@@ -43,9 +43,14 @@ import Testing
         #expect(try await !before.open("/mo/").html.contains("/catalogue"))
 
         try served.apply("{kind: rules, code: rules, review: 1 year, publish: [catalogue, statistics]}")
-        #expect(try json("report", "due", status: 2)["duties"]?.array?.count == 3)
-        #expect(try json("report", "due", as: "desk", status: 2)["duties"]?.array?.map { $0["dataset"] } == ["firms"])
-        _ = try served.cluster.command(["dataset", "review", "firms"], as: "desk")
+        #expect(try json("report", "due")["duties"]?.array?.count == 3)
+        // New datasets are in time, but an agreement without its owner's decision is not.
+        try served.apply(
+            "{kind: agreement, code: g, dataset: firms, consumerAgency: owner, actions: [get], fields: [x], purpose: p}"
+        )
+        let duties: [Document]? = try json("report", "due", as: "desk", status: 2)["duties"]?.array
+        #expect(duties?.map { $0["dataset"] } == ["firms", "firms"])
+        _ = try served.cluster.command(["agreement", "revoke", "g"], as: "desk")
         #expect(try json("report", "due", as: "desk")["duties"]?.array?.map { $0["overdue"] } == [false])
         #expect(try served.cluster.run(["report", "catalogue"], as: "desk").status == 77)
         let annex = try served.cluster.run(["report", "catalogue"])

@@ -96,13 +96,12 @@ import Testing
         #expect(try await office.ask(record, as: tax, status: 403)["code"] == "KHO-2005")
         #expect(try await office.ask(path, as: tax)["inForce"] == false)
 
-        func reviews() async throws -> [String] {
-            let duties = try await office.ask("/due?within=10", as: owner)["duties"]?.array ?? []
-            return duties.filter { $0["duty"] == "review" && $0["day"] == nil }.compactMap { $0["dataset"]?.string }
-        }
-        #expect(try await reviews().sorted() == ["ho", "kin"])
+        let duties: [Document] = try await office.ask("/due?within=10", as: owner)["duties"]?.array ?? []
+        let reviews: [Document] = duties.filter { $0["duty"] == "review" && $0["overdue"] == false }
+        #expect(reviews.map { $0["dataset"] } == ["ho", "kin"])
         try await office.ask("/datasets/ho/review", "{}", as: owner)
-        #expect(try await reviews() == ["kin"])
+        let own: [Document] = try await office.ask("/agency", as: owner)["datasets"]?.array ?? []
+        #expect(own.filter { $0["reviewed"] != nil }.map { $0["code"] } == ["ho"])
         #expect(try await office.ask("/usage?month=2020-01", as: owner)["usage"] == [])
     }
 

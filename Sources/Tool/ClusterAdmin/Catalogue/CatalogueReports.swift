@@ -53,7 +53,11 @@ package enum CatalogueReports {
 
     /// What changes did: `{kind, code, effect, index}` each, with `place` where it came from a file.
     package static func applied(_ results: [Document]) -> Report {
-        var columns: [Table.Column] = [.init("KIND", "kind", .words), .init("CODE", "code"), .init("EFFECT", "effect", .words), .init("INDEX", "index", .count)]
+        let effect = Table.Column("EFFECT", "effect", .words, shown: { row in
+            guard row["dryRun"] == true, row["effect"] != "unchanged" else { return nil }
+            return row["effect"] == "created" ? "would be created" : "would be updated"
+        })
+        var columns: [Table.Column] = [.init("KIND", "kind", .words), .init("CODE", "code"), effect, .init("INDEX", "index", .count)]
         if results.contains(where: { $0["place"] != nil }) { columns.append(.init("FROM", "place")) }
         return Report(
             schema: "kho.apply/1", body: ["objects": .array(results)], rows: "objects", columns: columns, omittedInText: ["index"],

@@ -38,14 +38,22 @@ struct AgreementCommand: ParsableCommand {
         @OptionGroup var one: ShowObject<AgreementNoun>
 
         func run() async throws {
-            guard try one.cluster.access.isConsumer() else { return try await one.run() }
+            guard try one.cluster.access.isConsumer() else {
+                try await one.run()
+                // An administrator's document lacks the key, and older nodes cannot tell.
+                return Self.warn(of: (try? await one.cluster.stewardPort().agreements(code: one.code))?.first ?? .null)
+            }
             guard let agreement = try await one.cluster.stewardPort().agreements(code: one.code).first else {
                 throw CommandError(
                     ErrorCode.notFound.rawValue, "your agency has no agreement \(one.code)",
                     remedy: "kho agreement list")
             }
             one.output.print(CatalogueReports.show(agreement, kind: .agreement))
-            // Only the owner, who decides, gets `seen`.
+            Self.warn(of: agreement)
+        }
+
+        /// Warns of a proposal's personal keys. Only those who decide on it get `seen`.
+        private static func warn(of agreement: Document) {
             guard agreement["state"] == "proposed", agreement["seen"] != nil else { return }
             ApprovalNotes.keyWarnings(of: agreement).forEach(StandardStreams.warn)
         }
