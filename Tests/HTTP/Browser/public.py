@@ -36,7 +36,7 @@ CONDITIONS = [
     ("cap", "exact", "eq", "Tiểu học"),
     ("xa", "not", "ne", "Tân Yên"),
     ("ten", "contains", "words", "Hoa Sen"),
-    ("ten", "notcontains", "notwords", "Mầm non"),
+    ("ten", "notlike", "notwords", "%Mầm non%"),
     ("ten", "startswith", "begins", "Trường THC"),
     ("ma", "startswith", "begins", "T012"),
     ("ma", "exact", "eq", "T0500"),
