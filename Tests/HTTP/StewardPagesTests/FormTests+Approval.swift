@@ -65,7 +65,7 @@ extension FormTests {
             "that you do not give here: Họ tên, Vốn.", "which cover all records", "They may change Vốn",
             "There is no last day", "do not allow here: look up.", "The daily limit does not count",
         ]
-        #expect(warnings.filter { !check.text.contains($0) } == [])
+        #expect(warnings.filter { !check.text.contains($0) } == [], "\(check.text)")
         let refusal: OpenForm = try await owner.open("/en/agreements/more/refuse").press("check", ["reason": ["r"]])
         #expect(refusal.text.contains("keeps access to this dataset by the agreement held"))
         try revoke("held")

@@ -21,7 +21,7 @@ import Testing
         return records
     }
 
-    func revoke(_ code: String) throws { try office.cluster.command(["agreement", "revoke", code, "--yes"]) }
+    func revoke(_ code: String) throws { try office.cluster.command(["agreement", "revoke", code]) }
 
     @Test func aRequestIsNarrowedToOneCommuneWithoutNames() async throws {
         let request: OpenForm = try await office.person("tax").open("/en/catalogue/ho/propose")
@@ -49,8 +49,10 @@ import Testing
         #expect(facts == ["Xã is “Tân Yên (tan-yen)”", "01/06/2090", "1,000", "Họ tên, Ngày đăng ký, Vốn", "change"])
         #expect(check.text.contains("Số CCCD is sensitive data, and they can obtain it for 4 of 12 records."))
         #expect(try await listed() == nil)
-        let logged: String = try office.cluster.command(["disclosures", "search", "--dataset", "ho", "-o", "json"])
-        #expect(logged.contains("Cán bộ owner") && logged.contains("024000000003"))
+        let logged: String = try office.cluster.command([
+            "disclosure", "search", "--dataset", "ho", "--key", "024000000003", "-o", "json",
+        ])
+        #expect(logged.contains("Cán bộ owner") && logged.contains(sent.fact("Code")))
 
         #expect(try await check.commit().text.contains("Approved by Cán bộ owner"))
         let records: [KhoRecord] = try #require(try await listed())

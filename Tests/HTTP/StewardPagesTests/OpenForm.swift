@@ -71,7 +71,7 @@ struct OpenForm: Sendable {
 
     private static func text(_ html: String) -> String {
         let words: [Substring] = pieces(">\(html)<", ">", "<").joined().split(whereSeparator: \.isWhitespace)
-        return words.joined(separator: " ").replacing("&#39;", with: "'")
+        return words.joined(separator: " ").replacing("&gt;", with: ">")
     }
 }
 

@@ -22,7 +22,10 @@ import Testing
     @Test func theConsumerReadsExactlyWhatTheCheckPageSaid() async throws {
         for seed in firstSeed..<firstSeed + approvals {
             let approval = RandomApproval(seed: seed)
-            try office.apply(approval.proposal)
+            if (seed - firstSeed) % 10 == 0 {
+                let next: Range<UInt64> = seed..<min(seed + 10, firstSeed + approvals)
+                try office.apply(next.map { "- " + RandomApproval(seed: $0).proposal }.joined(separator: "\n"))
+            }
             var form: OpenForm = try await stewards[Int(seed % 2)].open("/en/agreements/\(approval.code)/approve")
             for field in approval.conditionFields { form = try await form.press("add", ["new": [field]]) }
             let check: OpenForm = try await form.press("check", approval.answers)
@@ -33,7 +36,7 @@ import Testing
             try #require(said == "\(approval.keys.count)", "seed \(seed)")
             try #require(sample.map { $0[0] } == Array(approval.keys.prefix(5)), "seed \(seed)")
             try await compare(check, approval, "seed \(seed)")
-            try end(approval.code)
+            try await end(approval.code)
         }
     }
 
@@ -82,11 +85,13 @@ import Testing
             let winner: Int = answers[0].status == 303 ? 0 : 1
             #expect(answers[1 - winner].text.contains("Approved by Cán bộ " + ["owner", "colleague"][winner]))
             #expect(try await consumer.describe(code: "ho")?.schema.fields.map(\.name) == fields[winner])
-            try end(code)
+            try await end(code)
         }
     }
 
-    private func end(_ code: String) throws { try office.cluster.command(["agreement", "revoke", code, "--yes"]) }
+    private func end(_ code: String) async throws {
+        try #require(try await stewards[0].post("/agreements/\(code)/revoke", [("step", "commit")]).status == 303)
+    }
 }
 
 /// A proposal, a steward's answers, and the records of `StewardOffice` that they select, found without any SQL.
