@@ -33,7 +33,8 @@ package enum SelfOpening {
             let reads = agreement.actions.intersection(.read)
             guard let condition = agreement.condition, !reads.isEmpty else { return nil }
             // What the principal sees of every record is not opened by a condition.
-            let open = agreements.filter { $0.condition == nil && $0.actions.isSuperset(of: reads) }.reduce(AccessPlan.fields(ofClassOf: dataset)) {
+            let approved: [Agreement] = agreements.filter { $0.state == .approved }
+            let open = approved.filter { $0.condition == nil && $0.actions.isSuperset(of: reads) }.reduce(AccessPlan.fields(ofClassOf: dataset)) {
                 $0.union($1.fields)
             }
             guard !agreement.fields.isSubset(of: open) else { return nil }

@@ -56,6 +56,8 @@ extension FormTests {
         try office.apply(
             "{kind: agreement, code: held, dataset: ho, consumerAgency: tax, actions: [get, write], "
                 + "fields: [name, capital], purpose: p}")
+        // A request for all records gives none, and must not hide a warning.
+        try office.agreement("unanswered")
         try office.agreement("more", more: "where: 'capital > 10000'")
         let check: OpenForm = try await owner.open("/en/agreements/more/approve").press(
             "check", ["field": ["commune"], "action": ["scan"], "limit": ["5"], "reason": ["r"]])
