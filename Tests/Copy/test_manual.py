@@ -11,9 +11,11 @@ import kho
 from case import Case
 from databases import PostgreSQLReader
 
+DOCS = pathlib.Path(__file__).resolve().parents[2] / "docs"
+
 
 def block(page: str, beginning: str) -> str:
-    text = (pathlib.Path(__file__).resolve().parents[2] / "docs" / page).read_text()
+    text = (DOCS / page).read_text()
     return re.search(rf"```\w+\n({beginning}.*?)```", text, re.DOTALL)[1]
 
 
@@ -39,3 +41,17 @@ class Manual(Case):
             [(each.key, each["name"], each["licence_date"]) for each in households.scan()],
             [("01", 'Quán "Đào"\n\\', datetime.date(2026, 12, 31)), ("02", "NULL", None)],
         )
+
+    def test_the_conversions_of_columns(self):
+        selected = re.findall(r"`([^`]+) AS x`", (DOCS / "data/copy.md").read_text())
+        moment = datetime.datetime.fromisoformat("2026-12-31T00:00:00.120Z")
+        values = {
+            "timestamp": ("timestamptz '2026-12-31 07:00:00.120456+07'", moment),
+            "bytes": (r"bytea '\x00ff'", b"\0\xff"),
+            "string": ("' Le\u0302 '", " Lê "),
+        }
+        for column, (name, (value, expected)) in zip(selected, values.items(), strict=True):
+            query = f"SELECT 'k' AS key, {column} AS {name} FROM (SELECT {value} AS x) v"
+            line = self.database.run(f"SELECT row_to_json(h)::text AS line FROM ({query}) h")[0]["line"]
+            self.cluster.kho(f"import {self.code} -f - --format jsonl --exact --context owner", line + "\n")
+            self.assertEqual(self.owner.get(self.code, "k")[name], expected)

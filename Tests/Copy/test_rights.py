@@ -89,6 +89,24 @@ class SQLite(Case):
             self.copy()
             self.assertEqual(self.table()["01"], {"bool": True, "string": kho.WITHHELD})
 
+    def test_a_dropped_table_leaves_no_unfinished_copy_behind(self):
+        self.copy()
+        self.grant("b", recordsADay=4)
+        self.cluster.kho(f"agreement revoke {self.code}-a")
+        self.copy(status=75)
+        self.assertEqual(len(self.database.tables()), 3)
+        self.cluster.kho(f"agreement revoke {self.code}-b")
+        self.database.run("DROP TABLE copy")
+        self.copy(DELETE, status=77)
+        self.assertEqual((self.database.tables(), self.progress()["state"]), ({"kho_copies"}, None))
+
+    def test_a_pause_deletes_nothing_of_a_caller_that_may_still_get(self):
+        self.grant("b", actions=["get"])
+        self.copy()
+        self.cluster.kho(f"agreement pause {self.code}-a {PAUSE}")
+        self.copy(DELETE, status=75)
+        self.assertEqual(len(self.rows()), 6)
+
     def test_a_daily_limit_keeps_the_unfinished_copy(self):
         self.grant(recordsADay=4)
         self.assertIn("KHO-4002", self.copy(DELETE, status=75))
@@ -102,6 +120,19 @@ class SQLite(Case):
 
 class PostgreSQL(SQLite):
     make_database = PostgreSQLReader
+
+
+class Outage(Case):
+    def test_an_outage_between_two_scans_costs_no_scan(self):
+        self.grant(actions=["scan"])
+        process = self.start("--follow")
+        until(lambda: "is whole" in self.log.read_text())
+        self.cluster.stop("q1", "q2")
+        until(lambda: "trying again" in self.log.read_text())
+        self.cluster.start("q1", "q2")
+        until(lambda: "trying again" not in self.log.read_text().splitlines()[-1])
+        self.cluster.kho(f"agreement revoke {self.code}-a")
+        self.assertEqual((process.wait(120), self.log.read_text().count("new copy")), (3, 1))
 
 
 class Restored(Case):

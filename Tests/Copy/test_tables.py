@@ -39,6 +39,20 @@ class Tables:
         self.copy()
         self.assertEqual(self.table(), {key: each | {"string_3": kho.WITHHELD} for key, each in self.scan().items()})
 
+    def test_a_view_never_gets_another_field_with_the_number_of_its_own(self):
+        self.copy()
+        self.database.run("CREATE VIEW mine AS SELECT int64 AS n FROM copy")
+        self.cluster.kho(f"delete {self.code} --all --yes --context owner")
+        self.cluster.kho(f"agreement revoke {self.code}-a")
+        self.cluster.kho(f"dataset delete {self.code} --yes")
+        for self.fields in (self.fields[:2], [*self.fields[:2], field("salary", "int64")]):
+            self.define()
+            self.grant("b")
+            self.copy()
+        self.owner.put(self.code, "new", {"salary": 9})
+        self.copy()
+        self.assertEqual((self.rows()[0]["salary"], self.database.run("SELECT * FROM mine")), (9, [{"n": None}]))
+
     def test_names_stay_names(self):
         names = ["xmin", "_withheld", "select", "n" * 63, "n" * 64, "rowid", "present"]
         self.fields += map(field, names)
@@ -143,6 +157,19 @@ class PostgreSQL(Tables, Case):
         self.owner.delete(self.code, "00")
         until(lambda: self.progress()["records"] == 5)
         self.assertIn("trying again", self.log.read_text())
+
+    def test_a_long_reader_does_not_make_other_columns_block_all_readers(self):
+        self.copy()
+        self.rename(0, "name")
+        with self.database.connection.connect(self.database.url) as report:
+            report.execute("SELECT * FROM copy")
+            process = self.start()
+            until(lambda: self.database.run("SELECT 1 FROM pg_locks WHERE NOT granted"))
+            self.database.run("SET lock_timeout = '20s'")
+            self.assertIn("string", self.rows()[0])
+            until(lambda: "other sessions" in self.log.read_text())
+        self.assertEqual(process.wait(120), 0)
+        self.check()
 
     def test_only_the_first_schema_is_used(self):
         self.database.run("CREATE SCHEMA kho; CREATE TABLE copy (mine text); SET search_path = kho")

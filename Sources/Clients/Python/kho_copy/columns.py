@@ -15,7 +15,7 @@ RESERVED = frozenset((WITHHELD, UNSTORED, "tableoid", "xmin", "xmax", "cmin", "c
 class Column:
     """The key or a field."""
 
-    #: The field's number, which a rename keeps; 0 for the key.
+    #: The field's number, which a rename keeps; 0 for the key. Negated once it may mean another field.
     number: int
     #: The name in Kho.
     field: str
@@ -41,7 +41,7 @@ def named(columns: list[Column]) -> dict[str, Column]:
             taken.add(column.field.lower())
     for index, column in enumerate(columns):
         stem = "".join(filter(str.isprintable, column.field)).encode()[: NAME_BYTES_MAX - 6].decode(errors="ignore")
-        number = column.number
+        number = abs(column.number)
         while index not in names:
             name = f"{stem}_{number}"
             if name.lower() not in taken:

@@ -89,12 +89,26 @@ class Copier:
                 yield from self._changes(caller)
             dataset = self._describe(caller)
             yield from self._scan(caller, dataset)
-            due = time.monotonic() + self._options.interval
-            while (left := due - time.monotonic()) > 0:
-                time.sleep(min(left, POLL_SECONDS))
-                now = self._describe(caller)
-                if _can_follow(now) or (described(now), now.actions) != (described(dataset), dataset.actions):
-                    break
+            self._await_next_scan(caller, dataset)
+
+    def _await_next_scan(self, caller: kho.Caller, dataset: kho.Dataset) -> None:
+        """Waits through outages too: a new attempt would scan at once, and that counts against a daily limit."""
+        due, is_down = time.monotonic() + self._options.interval, False
+        scanned = described(dataset), dataset.actions, dataset.number, self._progress.clusters[-1]
+        while (left := due - time.monotonic()) > 0:
+            time.sleep(min(left, POLL_SECONDS))
+            try:
+                now, cluster = self._describe(caller), caller.cluster()[1]
+            except kho.Unavailable as error:
+                if not is_down:
+                    report(f"{error}; trying again", f"{wordings(error)[1]}; đang thử lại")
+                is_down = True
+                continue
+            if is_down:
+                report("the cluster answers again", "cụm đã trả lời trở lại")
+            is_down = False
+            if _can_follow(now) or (described(now), now.actions, now.number, cluster) != scanned:
+                return
 
     def _changes(self, caller: kho.Caller) -> Iterator[kho.Changes]:
         """Ends when the dataset can no longer be followed."""

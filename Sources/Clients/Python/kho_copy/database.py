@@ -81,11 +81,15 @@ class Database(abc.ABC):
         with self.failures():
             self.connection.cursor().executemany(statement, rows)
 
+    def alter(self, table: str, change: str) -> None:
+        """Runs an ALTER TABLE within a transaction."""
+        self.run(f"ALTER TABLE {self.quoted(table)} {change}")
+
     def drop_column(self, table: str, column: str) -> bool:
         """False if a view or the like needs the column. The transaction goes on then."""
         self.run("SAVEPOINT attempt")
         try:
-            self.run(f"ALTER TABLE {self.quoted(table)} DROP COLUMN {self.quoted(column)}")
+            self.alter(table, f"DROP COLUMN {self.quoted(column)}")
         except Transient:
             raise
         except Failure:

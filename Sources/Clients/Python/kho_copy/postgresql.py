@@ -1,13 +1,14 @@
 """PostgreSQL, by psycopg."""
 
 import importlib
+import itertools
 import time
 from typing import Any
 
 import kho
 
 from .database import Database
-from .messages import Exit, Failure
+from .messages import Exit, Failure, report
 
 TYPES = {
     "bool": "boolean",
@@ -20,6 +21,10 @@ TYPES = {
 }
 #: SQLSTATEs of a lost connection, a deadlock, too many connections, a lock's timeout and a server that stops.
 TRANSIENT = ("08", "40", "53300", "55P03", "57P")
+#: New readers queue behind a waiting ALTER TABLE, so it waits only this long. Autovacuum gives way after 1 s.
+ALTER_WAIT_SECONDS = 2
+#: The time for those readers, before the next try.
+ALTER_RETRY_SECONDS = 5
 
 
 class PostgreSQL(Database):
@@ -86,6 +91,31 @@ class PostgreSQL(Database):
                 return True
             time.sleep(0.1)
         return False
+
+    def alter(self, table: str, change: str) -> None:
+        for attempt in itertools.count():
+            if self._lock_table(table):
+                break
+            if attempt == 0:
+                report(
+                    f"the columns of {table} must change; waiting for other sessions to end their transactions on it",
+                    f"cần thay đổi các cột của {table}; đang chờ các phiên khác kết thúc giao dịch trên bảng này",
+                )
+            time.sleep(ALTER_RETRY_SECONDS)
+        super().alter(table, change)
+
+    def _lock_table(self, table: str) -> bool:
+        self.run("SAVEPOINT locking")
+        self.run(f"SET LOCAL lock_timeout = '{ALTER_WAIT_SECONDS}s'")
+        is_locked = True
+        with self.failures():
+            try:
+                self.connection.execute(f"LOCK TABLE {self.quoted(table)}", ())
+            except self.driver.errors.LockNotAvailable:
+                is_locked = False
+        self.run("SET LOCAL lock_timeout = DEFAULT" if is_locked else "ROLLBACK TO locking")
+        self.run("RELEASE locking")
+        return is_locked
 
     def create_shared(self, statement: str) -> None:
         with self.transaction():

@@ -70,6 +70,9 @@ class Progress:
                 f"dòng của {name} trong {TABLE} bị hỏng; hãy xóa dòng đó và bảng {name}",
             ) from None
 
+    def delete(self, database: Database) -> None:
+        database.run(f"DELETE FROM {TABLE} WHERE name = {database.parameter}", [self.name])
+
     def save(self, database: Database) -> None:
         details = dataclasses.asdict(self)
         values = [details.pop(column) for column in COLUMNS if column != "details"]

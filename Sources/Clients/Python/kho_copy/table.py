@@ -1,6 +1,7 @@
 """The statements that change one table. The caller has begun a transaction."""
 
 import dataclasses
+import functools
 
 import kho
 
@@ -74,22 +75,23 @@ class Table:
 
         A column that the database refuses to drop stays, as one that is not shown.
         """
-        database, alter = self.database, f"ALTER TABLE {self._quoted}"
+        database, alter = self.database, functools.partial(self.database.alter, self.name)
         kept = successors(self.columns, columns, same_numbers)
         for name, column in self.columns.items():
             if name not in kept and not database.drop_column(self.name, name):
-                kept[name] = dataclasses.replace(column, is_shown=False)
+                number = column.number if same_numbers else -abs(column.number)
+                kept[name] = dataclasses.replace(column, number=number, is_shown=False)
         table = Table(database, self.name, columns + [each for each in kept.values() if not each.is_shown])
         names = {column: name for name, column in table.columns.items()}
         moves = [(name, names[column]) for name, column in kept.items() if name != names[column]]
         # In two steps, since fields may swap their names.
         for index, (old, _) in enumerate(moves):
-            database.run(f'{alter} RENAME COLUMN {database.quoted(old)} TO "kho-copy {index}"')
+            alter(f'RENAME COLUMN {database.quoted(old)} TO "kho-copy {index}"')
         for index, (_, new) in enumerate(moves):
-            database.run(f'{alter} RENAME COLUMN "kho-copy {index}" TO {database.quoted(new)}')
+            alter(f'RENAME COLUMN "kho-copy {index}" TO {database.quoted(new)}')
         for name, column in table.columns.items():
             if column not in kept.values():
-                database.run(f"{alter} ADD COLUMN {self._definition(name, column)}")
+                alter(f"ADD COLUMN {self._definition(name, column)}")
         return table
 
     def mirror(self, source: "Table") -> None:

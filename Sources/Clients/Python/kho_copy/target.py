@@ -92,6 +92,10 @@ class Target:
         progress, table, name = self.progress, self._table, self.progress.name
         if not table.exists():
             if progress.columns or progress.dataset != dataset:
+                with self._database.transaction():
+                    self._incoming.drop()
+                    progress.delete(self._database)
+                self._database.scrub()
                 self.progress = Progress(name, dataset)
         elif not progress.columns or progress.dataset != dataset:
             raise Failure(
