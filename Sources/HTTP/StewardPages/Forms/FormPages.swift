@@ -72,8 +72,9 @@ struct FormPages {
     private func page(_ title: String, status: HTTPResponseStatus = .ok, above: HTML = "", _ content: HTML)
         -> WebResponse
     {
+        // With `autocomplete="off"`, Back would reset the form, and so tick withheld fields again.
         let whole: HTML = """
-            \(above)\(heading(title))<form id="form" method="post" action="\(action)" autocomplete="off">
+            \(above)\(heading(title))<form id="form" method="post" action="\(action)">
             \(content)</form>
             """
         let shown: String = status == .ok ? title : visit.say("Error: \(title)")

@@ -35,8 +35,9 @@ enum Forms {
         let isOwner: Bool = agreement.owner == visit.agency.code
         guard isOwner != (verb == "withdraw") else { throw .nothingHere }
         switch verb {
-        case "approve": return ApprovalForm(agreement: agreement, records: try await OwnRecords(of: agreement, visit))
-        case "resume": return ResumptionForm(agreement: agreement, records: try await OwnRecords(of: agreement, visit))
+        case "approve", "resume":
+            let records: OwnRecords = try await OwnRecords(of: agreement, visit)
+            return ApprovalForm(agreement: agreement, records: records, resumes: verb == "resume")
         case "pause": return PauseForm(visit, agreement: agreement)
         default:
             guard let stop = StopForm.Stop(rawValue: verb) else { throw .nothingHere }

@@ -127,6 +127,7 @@ struct PauseForm: Form {
         ]
         let isNow: Bool = from == visit.today
         if isNow { parts.append(Markup.warning(say("The pause begins at once, without notice."))) }
+        if let agreement { parts += await rights(beside: agreement).map(Markup.warning) }
         parts.append(Markup.quotation(answers.reason, headed: say("Reason")))
         let button: String = isNow ? say("Pause now") : say("Announce the pause")
         return Check(effect: effect, details: "\(parts)", button: button, takesRightsAway: isNow)

@@ -42,12 +42,19 @@ struct StopForm: Form {
         }
     }
 
+    /// The data centre's suspension keeps its stamp and reason, and the owner still cannot lift it.
+    private var joinsSuspension: Bool {
+        stop == .suspend && agreement.standing == .suspended && agreement.suspended?.isBySteward != true
+    }
+
     private var effect: String {
         let (consumer, dataset): (String, String) = (words.consumer(agreement), agreement.datasetName)
         switch stop {
         case .refuse:
             return say("The request of \(consumer) for “\(dataset)” will be refused. They can send a new one.")
         case .withdraw: return say("Your request for “\(dataset)” will be withdrawn. You can send a new one.")
+        case .suspend where joinsSuspension:
+            return say("The data centre will be able to resume this agreement only with a new letter from your agency.")
         case .suspend:
             return say(
                 """
@@ -65,6 +72,7 @@ struct StopForm: Form {
 
     func questions(_ controls: Controls) async -> HTML {
         var parts: [HTML] = ["<p>\(effect)</p>\n"]
+        if joinsSuspension { return "\(parts)" }
         if stop == .suspend {
             parts.append(alternative("pause", say("For planned work, announce a pause instead: it ends by itself.")))
         } else if stop == .revoke, agreement.document.text("state") == "approved" {
@@ -81,13 +89,15 @@ struct StopForm: Form {
 
     func check(_ answers: Answers, preview: Document) async -> Check {
         var parts: [HTML] = []
-        if stop != .withdraw { parts = await remainingRights().map(Markup.warning) }
+        if stop != .withdraw { parts = await rights(beside: agreement).map(Markup.warning) }
         parts.append(Markup.quotation(answers.reason, headed: say("Reason")))
         return Check(effect: effect, details: "\(parts)", button: title, takesRightsAway: true)
     }
+}
 
+extension Form {
     /// What the consumer's agency can still read, since an owner who stops one agreement may believe that nothing is.
-    private func remainingRights() async -> [String] {
+    func rights(beside agreement: Agreement) async -> [String] {
         guard let dataset = try? visit.own(agreement.dataset),
             let all = try? await visit.agreements(about: dataset.code)
         else { return [say("Their other agreements could not be checked.")] }

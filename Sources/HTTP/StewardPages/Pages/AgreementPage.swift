@@ -111,7 +111,7 @@ struct AgreementPage {
             ]
         case .suspended where agreement.suspended?.isBySteward == true:
             return [
-                verb("resume", words.say("Resume"), words.say("Put it in force again, on the same terms.")), revoke,
+                verb("resume", words.say("Resume"), words.say("Put it in force again, whole or in part.")), revoke,
             ]
         case .suspended:
             let effect: String = words.say("Suspend it yourself too, so that it is not resumed without your letter.")

@@ -2,19 +2,28 @@ import Core
 import HTTPGateway
 import Reports
 
-/// Approves a request, or narrows an approved agreement: its fields, records, actions, term and daily limit.
+/// Approves a request, or narrows or resumes an agreement: its fields, records, actions, term and daily limit.
 struct ApprovalForm: Form {
     let agreement: Agreement
     let records: OwnRecords
+    /// Whether it lifts a steward's suspension. For the node any approval does, so no other form sends one then.
+    let resumes: Bool
     let verb: StewardVerb = .approve
     let isGuarded: Bool = true
 
     var visit: Visit { records.visit }
     var subject: FormSubject { FormSubject(agreement, words) }
-    var title: String { say("Choose what to share") }
+    var title: String { resumes ? say("Resume the sharing") : say("Choose what to share") }
 
     var obstacle: String? {
-        words.obstacle(agreement, unless: ["proposed", "approved"]) ?? words.obstacle(ofTerm: agreement)
+        if let text = words.obstacle(agreement, unless: resumes ? ["suspended"] : ["proposed", "approved"]) {
+            return text
+        }
+        if resumes, agreement.suspended?.isBySteward != true {
+            return say("The data centre has suspended this agreement, and only it can resume it.")
+        }
+        guard agreement.document.text("term") == "past" else { return nil }
+        return say("The last day has passed. The other agency must send a new request.")
     }
 
     private var conditions: ConditionEditor { ConditionEditor(records: records) }
@@ -50,6 +59,7 @@ struct ApprovalForm: Form {
                 """)
         let selection: HTML = await conditions.questions(controls, existing: agreement.condition)
         let parts: [HTML] = [
+            resumes && obstacle == nil ? subject.state : "",
             "<p>\(lead)</p>\n",
             controls.fields(
                 say("Which fields?"), hint: say("Untick those that you do not give."), key: agreement.key,
@@ -86,8 +96,10 @@ struct ApprovalForm: Form {
     /// Sends only the terms that differ. A name that the agreement lacks is sent too, and the node refuses it.
     func read(_ answers: inout Answers) {
         let unnarrowed: Document = answers.request
-        let fields: [String] = answers.fields()
-        if Set(fields) != Set(agreement.fieldNames) { answers.set(.fields, names: fields) }
+        if Set(answers.data[all: "field"]) != Set(agreement.fieldNames) {
+            let fields: [String] = answers.fields()
+            answers.set(.fields, names: fields)
+        }
         conditions.read(&answers)
         if narrowsActions, Set(answers.data[all: "action"]) != Set(agreement.actions) {
             let actions: [String] = answers.actions()
@@ -121,15 +133,7 @@ struct ApprovalForm: Form {
     }
 
     func check(_ answers: Answers, preview: Document) async -> Check {
-        let button: String = isRequest ? say("Approve and share") : say("Approve these terms")
+        let button: String = resumes ? title : isRequest ? say("Approve and share") : say("Approve these terms")
         return await ApprovalCheck(before: agreement, preview: preview, records: records).check(answers, button: button)
-    }
-}
-
-extension Words {
-    /// Says that an approval comes too late; nil within the term.
-    func obstacle(ofTerm agreement: Agreement) -> String? {
-        guard agreement.document.text("term") == "past" else { return nil }
-        return say("The last day has passed. The other agency must send a new request.")
     }
 }

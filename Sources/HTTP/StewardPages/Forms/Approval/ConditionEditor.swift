@@ -140,8 +140,8 @@ struct ConditionEditor {
         case .string:
             let hint: String = either + " " + words.say("Capitals and tone marks must match.")
             return [
-                controls.line(slot + "-equals", words.say("Is exactly"), hint: hint),
-                controls.line(Criterion.beginning.input(in: slot), words.say("Begins with")),
+                controls.privateLine(slot + "-equals", words.say("Is exactly"), hint: hint),
+                controls.privateLine(Criterion.beginning.input(in: slot), words.say("Begins with")),
             ]
         case .date, .timestamp:
             return [

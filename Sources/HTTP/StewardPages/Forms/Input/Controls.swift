@@ -27,6 +27,12 @@ struct Controls: Sendable {
         return labelled(name, label, hint, "<input type=\"text\" \(attributes(name)) value=\"\(data[name])\"\(style)>")
     }
 
+    /// A line for a record's text, such as a name, which the browser must not suggest to its next user.
+    func privateLine(_ name: String, _ label: String, hint: String = "") -> HTML {
+        labelled(
+            name, label, hint, "<input type=\"text\" \(attributes(name)) value=\"\(data[name])\" autocomplete=\"off\">")
+    }
+
     func day(_ name: String, _ label: String, hint: String = "") -> HTML {
         line(name, label, hint: words.say("Day/month/year, such as 31/12/2027.") + " " + hint, isBrief: true)
     }
