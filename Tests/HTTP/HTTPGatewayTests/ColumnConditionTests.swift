@@ -37,6 +37,7 @@ import Testing
         ("string notempty", "NOT (string IS NULL OR string = '')"), ("list empty", "list IS NULL"),
         ("bool eq Không", "bool = FALSE"), ("int64 ge +07", "int64 >= 7"), ("double lt 21,275", "double < 21.275"),
         ("decimal in 1,5; 2.25", "decimal IN ('1.500', '2.250')"), ("date le 1/2/2026", "date <= '2026-02-01'"),
+        ("int64 in 5,6, 100", "int64 IN (5, 6, 100)"), ("ma begins -", "ma STARTS WITH '-'"),
         ("timestamp gt 31/12/2026", "timestamp > '2026-12-31T23:59:59.999+07:00'"),
         (
             "timestamp ne 31/12/2026 8:05",
@@ -54,6 +55,7 @@ import Testing
         ("date eq 1/2/26", .vietnamese), ("date eq 30/2/2026", .vietnamese), ("int64 eq 1 OR TRUE", .english),
         ("double eq nan", .english), ("timestamp eq 2026-12-31 24:00", .english), ("string eq", .english),
         ("string in ,", .english), ("bool gt yes", .english), ("int64 words 1", .english), ("string words ?", .english),
+        ("int64 in 1,000", .english), ("int64 notin 5, 1,250", .vietnamese), ("string begins -", .english),
     ])
     func whatHasNoMeaningOrTwoIsRefusedAndKept(_ form: String, _ language: Language) throws {
         let chosen: RecordChoice = try typed(form, in: language)

@@ -48,6 +48,8 @@ struct ColumnCondition: Equatable, Sendable {
     ) throws(Failure) {
         guard comparison.fits(column.kind) else { throw .unfitOperator }
         guard !comparison.takesWords || Self.isSearchable(text) else { throw .wordCount }
+        // Punctuation alone folds to nothing, with which every text begins.
+        if comparison == .begins, column.id != KeyColumn.id, Fold.text(text).isEmpty { throw .wordCount }
         var parts: [String] = comparison == .empty || comparison == .filled ? [] : [text]
         if comparison.takesList {
             let keepsCommas: Bool =
@@ -56,7 +58,10 @@ struct ColumnCondition: Equatable, Sendable {
             parts = text.utf8.split(separator: UInt8(ascii: keepsCommas ? ";" : ",")).map {
                 String(decoding: $0, as: UTF8.self)
             }
-            guard !parts.isEmpty else { throw .noValue(of: column) }
+            let mayGroupThousands: Bool =
+                !keepsCommas && column.kind == .int64
+                && parts.dropFirst().contains { $0.prefix(while: \.isNumber).count == 3 }
+            guard !parts.isEmpty, !mayGroupThousands else { throw .noValue(of: column) }
         }
         let values: [String] = parts.compactMap { TypedValue.read($0, of: column, in: language) }
         guard values.count == parts.count else { throw .noValue(of: column) }
