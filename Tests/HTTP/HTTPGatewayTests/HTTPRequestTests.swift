@@ -145,10 +145,20 @@ import Testing
         ("T00:00:00", true), ("T00:00", true), ("T00:00:00.0000000", true), ("T00:00:00Z", true),
         ("T00:00:00.000+07:00", true), ("T00:00-05:00", true), ("T17:00:00Z", false), ("T00:00:01Z", false),
         ("T00:00:00.0000001Z", false), ("T", false), ("Z", false), ("T00:00:00+7", false),
+        ("T00:00:00.000+0000", true), ("T00:01", false),
     ])
     func aDateMayHaveATimeOfZero(_ time: String, _ isTaken: Bool) throws {
         let day = try Value(text: "2026-12-31", kind: .date)
         #expect(try values(#"{"date": "2026-12-31\#(time)"}"#) == (isTaken ? [day] : nil))
+    }
+
+    @Test(arguments: [
+        ("08:00Z", true), ("15:00+07:00", true), ("15:00:00.000+0700", true), ("03:00-0500", true), ("08:00", false),
+        ("08:00.0Z", false), ("08Z", false),
+    ])
+    func aTimestampMayLackSecondsButNotItsZone(_ time: String, _ isTaken: Bool) throws {
+        let instant = try Value(text: "2026-12-31T08:00:00Z", kind: .timestamp)
+        #expect(try values(#"{"timestamp": "2026-12-31T\#(time)"}"#) == (isTaken ? [instant] : nil))
     }
 
     @Test func theKeyMayBeListedAmongTheFields() throws {

@@ -53,7 +53,7 @@ enum FieldValues {
         case let (.list, .array(elements)):
             let texts = elements.compactMap(\.string)
             return texts.count == elements.count ? .list(texts.map(composed)) : nil
-        case let (.timestamp, .string(text)): return TimestampText.parse(withOffset: text).map { .timestamp($0) }
+        case let (.timestamp, .string(text)): return instant(text).map { .timestamp($0) }
         case let (.date, .string(text)): return day(text).map { .date($0) }
         case let (.decimal, .int(number)): return try? Value(text: String(number), kind: .decimal, scale: field.scale)
         case let (.decimal, .string(text)), let (.bytes, .string(text)):
@@ -62,17 +62,24 @@ enum FieldValues {
         }
     }
 
+    /// A time with its zone. Java leaves out seconds of zero, and may write an offset without a colon.
+    private static func instant(_ text: String) -> Int64? {
+        var bytes: [UInt8] = Array(text.utf8)
+        guard bytes.count > 16 else { return nil }
+        if "Z+-".utf8.contains(bytes[16]) { bytes.insert(contentsOf: ":00".utf8, at: 16) }
+        if "+-".utf8.contains(bytes[bytes.count - 5]) { bytes.insert(UInt8(ascii: ":"), at: bytes.count - 2) }
+        return TimestampText.parse(withOffset: String(decoding: bytes, as: UTF8.self))
+    }
+
     /// The day of a date, or of midnight in any zone or in none. Another time may belong to either of two days.
     private static func day(_ text: String) -> CalendarDate? {
         if let day = CalendarDate(text: text) { return day }
         let rest: [UInt8] = Array(text.utf8.dropFirst(10))
         let time: [UInt8] = Array(rest.prefix { "T0:.".utf8.contains($0) })
         let zone = String(decoding: rest.dropFirst(time.count), as: UTF8.self)
-        // Java leaves out seconds of zero.
-        let clock: String = time.elementsEqual("T00:00".utf8) ? "T00:00:00" : String(decoding: time, as: UTF8.self)
         let date = String(decoding: text.utf8.prefix(10), as: UTF8.self)
         guard zone.utf8.first.map({ "Z+-".utf8.contains($0) }) ?? true,
-            TimestampText.parse(withOffset: date + clock + (zone.isEmpty ? "Z" : zone)) != nil
+            instant(zone.isEmpty ? text + "Z" : text) != nil
         else { return nil }
         return CalendarDate(text: date)
     }
