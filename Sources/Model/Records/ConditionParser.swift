@@ -234,7 +234,10 @@ struct ConditionParser {
             try expectString(field)
             guard case let .text(pattern) = token.kind, pattern.utf8.last == UInt8(ascii: "%"),
                 !pattern.utf8.dropLast().contains(where: { $0 == UInt8(ascii: "%") || $0 == UInt8(ascii: "_") })
-            else { throw fail("LIKE takes a text that ends in its only %") }
+            else {
+                if isFilter { throw fail("LIKE finds only beginnings, such as 'abc%'; CONTAINS WORDS finds words anywhere") }
+                throw fail("LIKE takes a text that ends in its only %")
+            }
             next += 1
             // By `Character`, what joins with the % goes with it, and the condition covers more records than was written.
             let beginning =

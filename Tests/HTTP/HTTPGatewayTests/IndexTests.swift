@@ -96,7 +96,7 @@ import Testing
         #expect(try await shops.pages("order=key%20DESC&limit=3") == ["543", "21"])
         #expect(try await shops.pages("order=key&limit=1") == ["1", "2", "3", "4", "5"])
         try await shops.get("/records?order=tags").expectRefusal(
-            400, 3009, naming: "no order; order by one of fold(name)")
+            400, 3009, naming: "no order; order by another field")
         try await shops.get("/records?order=fold(licence)").expectRefusal(400, 3003, naming: "fold(field) of a string")
         try await shops.get("/records.csv?order=licence").expectRefusal(400, 3005, naming: "order")
     }
@@ -174,7 +174,7 @@ import Testing
         #expect(scan.output.split(whereSeparator: \.isNewline) == ["key,name", "2,an", "5,Em"], "\(scan.errors)")
         let unordered = try kho("scan", "typed", "--order", "tags")
         #expect(unordered.status == 65 && unordered.errors.contains("KHO-3009"))
-        #expect(unordered.errors.contains("kho index explain typed --as owner/owner --order tags"))
+        #expect(unordered.errors.contains("try: order by another field"))
         #expect(try kho("scan", "typed", "--order", "fold(nam) DESC").errors.contains("with field name"))
 
         let count = try kho("count", "typed", "--by", "unit", "--where", "fold(name) <> 'EM'", "-o", "csv").output

@@ -34,6 +34,44 @@ import Testing
         #expect(error?.description.contains("is the key") == true)
     }
 
+    private static let visits = DatasetDescription(
+        id: DatasetID(4), code: "v", name: "", owner: "so", keyName: "Mã số", sharing: .open, actions: [.scan],
+        schema: Schema(
+            version: 1,
+            fields: [
+                FieldDefinition(id: FieldID(1), name: "at", kind: .timestamp),
+                FieldDefinition(id: FieldID(2), name: "tags", kind: .list),
+            ]))
+
+    @Test(arguments: [
+        ("at BETWEEN '2026-01-01' AND '2026-01-31'", 1), ("at <= '31/1/2026'", 1), ("at <= '2026-01-31 23:59'", 0),
+        ("at < '2026-02-01T00:00:00Z'", 0),
+    ])
+    func aDayInThePlaceOfATimeIsSaidToBeMidnight(_ text: String, _ expected: Int) throws {
+        var notes: Int = 0
+        _ = try Self.visits.filter(text) { _ in notes += 1 }
+        #expect(notes == expected)
+    }
+
+    @Test func aSearchWithinATextLeadsToWords() {
+        let error = #expect(throws: CommandError.self) { try Self.dataset.filter("name LIKE '%lan%'") }
+        #expect(error?.description.contains("CONTAINS WORDS") == true)
+    }
+
+    @Test(arguments: [("-at", "at DESC"), ("Mã số DESC", "key DESC"), ("Mã số", "key")])
+    func anOrderInAnotherSpellingIsCorrected(_ order: String, _ right: String) throws {
+        let error = #expect(throws: CommandError.self) { try ScanCommand.check(order, of: Self.visits) }
+        #expect(error?.remedy?.description.contains(right) == true)
+        try ScanCommand.check(right, of: Self.visits)
+    }
+
+    @Test func noIndexIsAdvisedForTheOrderOfAList() {
+        let error: CommandError = ScanCommand.noIndex("tags DESC", "", Self.visits, principal: nil)
+        #expect(error.remedy?.description == "order by another field" && error.details.count == 1)
+        let other: CommandError = ScanCommand.noIndex("at", "", Self.visits, principal: "consumer/a/b")
+        #expect(other.remedy?.description == "kho index explain v --as a/b --order at")
+    }
+
     @Test func aDayThatCouldBeTwoIsRefused() {
         #expect(throws: CommandError.self) { try Self.dataset.filter("since = '03/04/2026'") }
     }

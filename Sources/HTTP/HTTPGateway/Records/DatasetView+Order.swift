@@ -43,7 +43,10 @@ extension DatasetView {
     func explained(_ problem: Problem, _ error: KhoError, of query: PageQuery) -> Problem {
         var problem = explained(problem, filter: query.condition)
         guard !query.order.isEmpty, problem.detail == nil else { return problem }
+        let kind: ValueKind? = description.schema.field(named: Records.Column.fieldName(inOrder: query.order))?.kind
         switch problem.number {
+        case WireError.noIndex.number where kind == .bytes || kind == .list:
+            problem.detail = "bytes and lists have no order; order by another field"
         case WireError.noIndex.number:
             let orders = (description.summary?.orders ?? []).joined(separator: ", ")
             let advice: String =

@@ -92,11 +92,22 @@ extension DatasetDescription {
 
     /// The filter as nodes take it. Somebody may write dates, times and truth values as in a file. Checked against the visible schema, so
     /// that a mistake is shown with its place before anything is sent.
-    package func filter(_ text: String) throws(CommandError) -> String {
+    ///
+    /// - Parameter note: told if a day stands for a time, because a range that ends there leaves that day out.
+    package func filter(_ text: String, note: (Message) -> Void = { StandardStreams.note($0) }) throws(CommandError) -> String {
         let text = TextRules.isNFC(text) ? text : TextRules.normalised(text)
         let schema = schemaWithPausedFields
+        var comparedWithDay: String?
+        func value(_ literal: String, _ field: FieldDefinition) -> Value? {
+            if field.kind == .timestamp, !literal.utf8.contains(UInt8(ascii: ":")) { comparedWithDay = field.name }
+            return try? TypedValues.value(literal, for: field)
+        }
         do throws(ConditionError) {
-            return try Condition.respelt(filter: text, literal: { try? TypedValues.value($0, for: $1) }, resolve: filterColumn)
+            let respelt: String = try Condition.respelt(filter: text, literal: value, resolve: filterColumn)
+            if let name = comparedWithDay {
+                note("for \(name), a day without a time means 00:00; to include a last day, write < and the day after it")
+            }
+            return respelt
         } catch {
             let before = String(decoding: text.utf8.prefix(error.position), as: UTF8.self)
             throw .badData(

@@ -49,7 +49,9 @@ extension IndexCommand {
         /// What a query costs that no index serves, and what would help.
         static func notes(_ answer: IndexExplanation) -> [Message] {
             var notes: [Message] = []
-            if !answer.indexes.contains(where: \.isPermitted) { notes.append("this question reads the whole dataset") }
+            if !answer.indexes.contains(where: \.isPermitted) {
+                notes.append("this question reads the whole dataset, unless its filter bounds the key")
+            }
             if answer.sorts {
                 notes.append(
                     "each batch is sorted without an index, and refused if it reads over \(Limits.sortedRecords) records"

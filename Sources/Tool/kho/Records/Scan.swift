@@ -48,8 +48,15 @@ struct ScanCommand: AsyncParsableCommand {
 
     /// Throws unless the order names a field of the dataset or its key.
     static func check(_ order: String, of dataset: DatasetDescription) throws(CommandError) {
-        let name = Column.fieldName(inOrder: order)
-        guard name != KeyColumn.name(dataset.keyName, beside: dataset.schemaWithPausedFields) else { return }
+        let (name, _, isDescending) = Column.parts(ofOrder: order)
+        let key: String = KeyColumn.name(dataset.keyName, beside: dataset.schemaWithPausedFields)
+        guard name != key else { return }
+        if name == dataset.keyName {
+            throw .usage("in an order, the name of this column is \(key)", remedy: "write --order \(shell: key + (isDescending ? " DESC" : ""))")
+        }
+        if order.hasPrefix("-") {
+            throw .badData("a descending order ends in DESC", remedy: "write --order \(shell: String(name.dropFirst()) + " DESC")")
+        }
         _ = try dataset.field(named: name)
     }
 
@@ -62,6 +69,11 @@ struct ScanCommand: AsyncParsableCommand {
         let system = principal?.split(separator: "/").suffix(2).joined(separator: "/") ?? "AGENCY/SYSTEM"
         let orders = dataset.summary?.orders ?? []
         var error = CommandError(WireError.noIndex)
+        if let kind = dataset.schema.field(named: Column.fieldName(inOrder: order))?.kind, kind == .bytes || kind == .list {
+            error.details = ["bytes and lists have no order"]
+            error.remedy = "order by another field"
+            return error
+        }
         error.details = ["a new index serves only when it is built"]
         if !reason.isEmpty { error.details.insert(.relayed(reason), at: 0) }
         if !orders.isEmpty { error.details.append("orders that need no filter: \(orders.joined(separator: ", "))") }
