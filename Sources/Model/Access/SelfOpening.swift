@@ -32,8 +32,10 @@ package enum SelfOpening {
         return agreements.compactMap { agreement in
             let reads = agreement.actions.intersection(.read)
             guard let condition = agreement.condition, !reads.isEmpty else { return nil }
-            // What the principal sees of every record is not opened by a condition.
-            let approved: [Agreement] = agreements.filter { $0.state == .approved }
+            // What the principal sees of every record, for at least as long, is not opened by a condition.
+            let approved: [Agreement] = agreements.filter { other in
+                other.state == .approved && other.until.map { end in agreement.until.map { $0 <= end } == true } != false
+            }
             let open = approved.filter { $0.condition == nil && $0.actions.isSuperset(of: reads) }.reduce(AccessPlan.fields(ofClassOf: dataset)) {
                 $0.union($1.fields)
             }

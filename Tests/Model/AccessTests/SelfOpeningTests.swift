@@ -43,6 +43,16 @@ import Testing
         #expect(try warnings(world, about: "read").isEmpty)
     }
 
+    @Test func aRightToAllRecordsThatEndsSoonerHidesNoFinding() throws {
+        var world = try World()
+        try world.agree("read", ["get"], ["person"], where: "district = '219'")
+        try world.agree("write", ["write"], ["district"])
+        try world.agree("all", ["get"], ["person"], until: 2_000_000)
+        #expect(findings(world).count == 1)
+        try world.agree("read", ["get"], ["person"], where: "district = '219'", until: 2_000_000)
+        #expect(findings(world).isEmpty)
+    }
+
     @Test func whatOpensNothingIsNoFinding() throws {
         // Another field is written.
         var world = try World()
