@@ -105,7 +105,8 @@ let product: [Target] = [
     module(
         "Sources/HTTP/StewardPages",
         uses: [
-            "HTTPGateway", "Reports", "Localization", "AdminWire", "KhoClient", "Wire", "Records", "Core", http1,
+            "HTTPGateway", "Reports", "Localization", "AdminWire", "KhoClient", "Wire", "Records", "Cryptography",
+            "JSON", "Core", http1,
         ], settings: unoptimized),
     module(
         "Sources/HTTP/HTTPGateway",

@@ -30,7 +30,7 @@ import Testing
     @Test func linksLeadToARequestALaterStartKeepsTheDecisionAndOwnDataIsRefused() throws {
         let first: [String] = try links()
         let code: String = String(try #require(try agreements().first).prefix { $0 != " " })
-        #expect(try page(first[0]).contains(code) && page(first[1]).contains("Người Mẫu B"))
+        #expect(try page(first[0]).contains(code) && page(first[1]).contains("Cán bộ B"))
         #expect(try user.run("count", "tro-cap", "--context", "owner").output.contains("240"))
         try user.expect(user.run("agreement", "refuse", code, "--reason", "r"))
         try user.expect(user.run("stop", user.path))

@@ -39,6 +39,6 @@ struct DemoRequest {
         ]
         let commune: KhoClient = try await cluster.client(DemoCatalogue.commune.identity)
         code = try await commune.steward(.change(.propose), proposal)["code"]?.string ?? ""
-        token = signOn.token(agency: owner, person: "Người Mẫu A")
+        token = signOn.token(agency: owner, person: "Cán bộ A")
     }
 }

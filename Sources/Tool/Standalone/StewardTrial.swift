@@ -69,8 +69,8 @@ struct StewardTrial: Sendable {
         for (kind, object) in objects {
             _ = try await administration.call(.catalogueApply, ApplyRequest(kind: kind, object: object))
         }
-        let owner: String = signOn.token(agency: FirstAgency.code, person: "Người Mẫu A")
-        let asker: String = signOn.token(agency: consumer.agency, person: "Người Mẫu B")
+        let owner: String = signOn.token(agency: FirstAgency.code, person: "Cán bộ A")
+        let asker: String = signOn.token(agency: consumer.agency, person: "Cán bộ B")
         if try await !list("agreement", "dataset").contains(ExampleRegister.code) {
             do throws(KhoError) { try await propose(owner: owner, asker: asker) } catch { throw CommandError(error) }
         }

@@ -43,7 +43,10 @@ import Testing
         #expect(form.faults == ["reason"])
         let check: OpenForm = try await form.press("check", ["reason": ["Một xã"]]).press("sample")
         #expect(check.text.contains("Thuế tỉnh (Quản lý thuế) will have access to 4 of 12 records"))
-        #expect(check.rows("field-list") == [["Số CCCD the key, always given", "sensitive"], ["Xã", "public"]])
+        #expect(
+            check.rows("field-list") == [
+                ["Số CCCD identifies each record, always given", "sensitive"], ["Xã", "public"],
+            ])
         let facts: [String] = ["Which records", "Last day", "Daily limit", "Fields not given", "Not allowed"].map(
             check.fact)
         #expect(facts == ["Xã is “Tân Yên (tan-yen)”", "01/06/2090", "1,000", "Họ tên, Ngày đăng ký, Vốn", "change"])

@@ -43,7 +43,8 @@ import Testing
     private func compare(_ check: OpenForm, _ approval: RandomApproval, _ seed: Comment) async throws {
         let described: DatasetDescription = try #require(try await consumer.describe(code: "ho"), seed)
         let titles: [String] = described.schema.fields.map(\.title)
-        try #require(check.rows("field-list").map { $0[0] } == ["Số CCCD the key, always given"] + titles, seed)
+        try #require(
+            check.rows("field-list").map { $0[0] } == ["Số CCCD identifies each record, always given"] + titles, seed)
         try #require(described.schema.fields.map(\.name) == approval.answers["field"], seed)
 
         let id: DatasetID = described.id

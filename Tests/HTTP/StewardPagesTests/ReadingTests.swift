@@ -36,7 +36,8 @@ import Testing
         #expect(found.links.contains("/en/catalogue?q=HO%20kinh"))
         #expect(try await tax.get("/en/catalogue?q=thanh+tra").text.contains("Nothing matches"))
         let page: ShownPage = try await tax.get("/en/catalogue/ho")
-        #expect(page.text.contains("Sensitivity Số CCCD the key, always given sensitive Họ tên personal"))
+        #expect(
+            page.text.contains("Sensitivity Số CCCD identifies each record, always given sensitive Họ tên personal"))
         #expect(try await owner.get("/datasets").links.contains("/datasets/kin"))
     }
 

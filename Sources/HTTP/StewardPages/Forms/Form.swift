@@ -23,6 +23,8 @@ protocol Form: Sendable {
     func read(_ answers: inout Answers)
     /// - Parameter preview: what the node would make of the request.
     func check(_ answers: Answers, preview: Document) async -> Check
+    /// A digest of the other rights on an approval's check page, which `seen` does not cover; else empty.
+    func otherRights(in preview: Document) -> String
 }
 
 extension Form {
@@ -31,6 +33,7 @@ extension Form {
     var words: Words { visit.words }
 
     func edit(_ data: inout FormData, step: String) -> Bool { false }
+    func otherRights(in preview: Document) -> String { "" }
     func say(_ message: Message) -> String { visit.say(message) }
 
     /// A link to another form of the same subject.
@@ -71,7 +74,8 @@ struct FormSubject: Sendable {
         page = Crumb(
             title: "\(agreement.datasetName) – \(words.consumer(agreement))", path: agreement.path)
         seen = agreement.document.text("seen")
-        state = "<p>\(words.tag(agreement))</p>\(words.history(agreement))\(words.notice(agreement.pause))"
+        let pause: HTML = agreement.isOver ? "" : words.notice(agreement.pause)
+        state = "<p>\(words.tag(agreement))</p>\(words.history(agreement))\(pause)"
     }
 
     init(_ dataset: Dataset, in section: Section, _ words: Words) {

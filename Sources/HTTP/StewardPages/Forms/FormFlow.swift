@@ -42,14 +42,17 @@ struct FormFlow {
             return await pages.questions(data, faults: answers.faults, status: .unprocessableEntity)
         }
         do throws(KhoError) {
-            if step == "commit" { return try await commit(answers) }
+            if step == "commit", form.verb != .approve { return try await commit(answers) }
             let request = PreviewRequest(verb: form.verb, body: answers.request)
             let preview: Document = try await visit.caller.client.steward(.preview, request.document)
-            return pages.check(await form.check(answers, preview: preview), data)
+            let rights: String = form.otherRights(in: preview)
+            if step == "commit", data["rights"] == rights { return try await commit(answers) }
+            data["rights"] = rights
+            return pages.check(await form.check(answers, preview: preview), data, rightsChanged: step == "commit")
         } catch { return try await refusal(error, data) }
     }
 
-    /// Makes the change and redirects to its object, which also shows whether an uncertain change was made.
+    /// Makes the change and redirects to its object, whose page warns if the outcome is unknown.
     private func commit(_ answers: Answers) async throws(KhoError) -> WebResponse {
         var path: String = form.verb.takesCode ? form.subject.page.path : "/agreements"
         do throws(KhoError) {
@@ -57,6 +60,7 @@ struct FormFlow {
             if !form.verb.takesCode { path += "/" + answer.text("code") }
         } catch {
             guard visit.caller.problem(error).number == ErrorCode.outcomeUnknown.rawValue else { throw error }
+            path += "?outcome=unknown"
         }
         return visit.redirect(path)
     }

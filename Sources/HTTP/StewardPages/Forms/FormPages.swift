@@ -26,8 +26,7 @@ struct FormPages {
                 The agreement or the dataset was changed after you opened this form. Your answers are kept: \
                 check them, and continue.
                 """)
-        let heading: String = visit.say("Not done: something has changed meanwhile")
-        let summary: HTML = alert(heading, "<p>\(advice)</p>\(form.subject.state)")
+        let summary: HTML = alert(notDone, "<p>\(advice)</p>\(form.subject.state)")
         let inputs: HTML = await inputs(data, [])
         return page(form.title, status: .conflict, above: summary, inputs)
     }
@@ -40,7 +39,7 @@ struct FormPages {
         return visit.page(form.title, status: .conflict, trail: trail, content)
     }
 
-    func check(_ check: Check, _ data: FormData) -> WebResponse {
+    func check(_ check: Check, _ data: FormData, rightsChanged: Bool) -> WebResponse {
         var kept: FormData = data
         kept["step"] = ""
         kept["page"] = "check"
@@ -54,7 +53,10 @@ struct FormPages {
             <p class="effect">\(check.effect)</p>
             \(check.details)\(hidden)<div class="buttons">\(buttons)</div>
             """
-        return page(visit.say("Check before you confirm"), content)
+        let title: String = visit.say("Check before you confirm")
+        guard rightsChanged else { return page(title, content) }
+        let advice: String = visit.say("What they already have has changed. Check this page again before you confirm.")
+        return page(title, status: .conflict, above: alert(notDone, "<p>\(advice)</p>"), content)
     }
 
     private func inputs(_ data: FormData, _ faults: [Fault]) async -> HTML {
@@ -86,6 +88,7 @@ struct FormPages {
     }
 
     private func heading(_ title: String) -> HTML { "<h1>\(title)</h1>\n" }
+    private var notDone: String { visit.say("Not done: something has changed meanwhile") }
     private var trail: [Crumb] { [form.subject.section, form.subject.page] }
 
     /// The page's own address. Without it a browser keeps the fragment of a fault's link, and ignores `autofocus`.

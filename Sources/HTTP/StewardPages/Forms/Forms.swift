@@ -37,7 +37,8 @@ enum Forms {
         switch verb {
         case "approve", "resume":
             let records: OwnRecords = try await OwnRecords(of: agreement, visit)
-            return ApprovalForm(agreement: agreement, records: records, resumes: verb == "resume")
+            let all: [Agreement] = try await visit.agreements(about: agreement.dataset)
+            return ApprovalForm(agreement: agreement, records: records, neighbours: all, resumes: verb == "resume")
         case "pause": return PauseForm(visit, agreement: agreement)
         default:
             guard let stop = StopForm.Stop(rawValue: verb) else { throw .nothingHere }

@@ -19,7 +19,7 @@ struct PauseForm: Form {
         verb = .pauseAgreement
         subject = FormSubject(agreement, visit.words)
         datasetName = agreement.datasetName
-        pending = agreement.pause
+        pending = agreement.isOver ? nil : agreement.pause
     }
 
     init(_ visit: Visit, dataset: Dataset) {

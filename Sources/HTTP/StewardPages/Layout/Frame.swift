@@ -45,7 +45,7 @@ struct Frame: Sendable {
             <header><a class="home" href="\(address.link("/"))">\(name)</a>
             \(account)\(link)\(menu)</header>
             <main id="main">
-            \(breadcrumb(trail))\(content)
+            \(breadcrumb(trail))\(unknownOutcome)\(content)
             </main>
             <footer><p>\(isolated: site.publisher)</p>\(button)</footer>
             </body>
@@ -53,6 +53,17 @@ struct Frame: Sendable {
 
             """
         return WebResponse(status: status, type: "text/html; charset=utf-8", bytes: page.bytes)
+    }
+
+    /// The warning after a change whose answer was lost. Error pages have it too, since the node may still be away.
+    private var unknownOutcome: HTML {
+        guard address.parameter("outcome") == "unknown" else { return "" }
+        let text: String = words.say(
+            """
+            Your change may not have been made (KHO-5005). Reload this page in a minute, and repeat the change \
+            if it is not shown.
+            """)
+        return "<p class=\"notice\" role=\"alert\"><b>\(text)</b></p>\n"
     }
 
     private var languageLink: HTML {

@@ -29,7 +29,8 @@ extension Words {
 
             """
         }
-        let rows: [HTML] = [row(key, " <small>\(say("the key, always given"))</small>")] + fields.map { row($0, "") }
+        let rows: [HTML] =
+            [row(key, " <small>\(say("identifies each record, always given"))</small>")] + fields.map { row($0, "") }
         return """
             <table class="field-list">
             <thead><tr><th scope="col">\(say("Field"))</th> <th scope="col">\(say("Sensitivity"))</th></tr></thead>

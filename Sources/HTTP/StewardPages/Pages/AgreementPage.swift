@@ -73,7 +73,7 @@ struct AgreementPage {
 
     private var fields: HTML {
         if agreement.describesFields { return words.fieldTable(key: agreement.key, agreement.fields) }
-        let names: [String] = [words.say("the key, always given")] + agreement.fieldNames
+        let names: [String] = [words.say("what identifies each record, always given")] + agreement.fieldNames
         return "<p>\(names.joined(separator: "; ").capitalisedFirst)</p>\n"
     }
 

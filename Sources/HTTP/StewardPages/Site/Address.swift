@@ -45,7 +45,7 @@ struct Address: Sendable {
 
     /// The link to this page in the other language.
     var translation: String {
-        let kept: [String] = ["q", "month"].compactMap { name in
+        let kept: [String] = ["q", "month", "outcome"].compactMap { name in
             parameter(name).map { "\(name)=\(PercentEncoding.encoded($0))" }
         }
         let page: String = "/" + path.map(PercentEncoding.encoded).joined(separator: "/")

@@ -7,6 +7,8 @@ import Reports
 struct ApprovalCheck {
     let before: Agreement
     let preview: Document
+    /// They are listed, but give nothing now, so no warning counts them.
+    let suspended: [Agreement]
     let records: OwnRecords
 
     private var words: Words { records.visit.words }
@@ -62,7 +64,7 @@ struct ApprovalCheck {
         if !withheldFields.isEmpty { add(words.say("Fields not given"), "\(isolated: records.titles(withheldFields))") }
         if !refusedActions.isEmpty { add(words.say("Not allowed"), "\(words.actions(refusedActions))") }
         var held: [HTML] = []
-        for grant in otherGrants { held.append(await item(grant)) }
+        for grant in otherGrants + suspended { held.append(await item(grant)) }
         let nothing: String = words.say("nothing else of this dataset")
         add(words.say("They already have"), held.isEmpty ? "\(nothing)" : "<ul>\(held)</ul>")
         return "<dl class=\"outcome\">\(rows)</dl>\n"
@@ -70,10 +72,16 @@ struct ApprovalCheck {
 
     private func item(_ grant: Agreement) async -> HTML {
         var source: [String] = [words.say("Like every agency")]
-        if let code = grant.document.filled("agreement") { source = [words.say("Agreement \(code)")] }
+        if let code = grant.document.filled("agreement") ?? grant.document.filled("code") {
+            source = [words.say("Agreement \(code)")]
+        }
         if after.systemName == nil, let system = grant.document.filled("consumer") { source.append(system) }
         if let last = grant.until.map({ words.end($0) }) { source.append(words.say("until \(last)")) }
-        if grant.document["inForce"]?.bool == false { source.append(words.say("not in force at present")) }
+        if grant.standing == .suspended {
+            source.append(words.say("suspended, but it can be resumed"))
+        } else if grant.document["inForce"]?.bool == false {
+            source.append(words.say("not in force at present"))
+        }
         let fields: String = records.titles(grant.fieldNames)
         let actions: String = words.actions(grant.actions.filter { $0 != "export" })
         let selection: HTML = await ConditionWords(records: records).lines(grant.condition)

@@ -1,11 +1,15 @@
 import Core
+import Cryptography
 import HTTPGateway
+import JSON
 import Reports
 
 /// Approves a request, or narrows or resumes an agreement: its fields, records, actions, term and daily limit.
 struct ApprovalForm: Form {
     let agreement: Agreement
     let records: OwnRecords
+    /// All agreements on its dataset.
+    let neighbours: [Agreement]
     /// Whether it lifts a steward's suspension. For the node any approval does, so no other form sends one then.
     let resumes: Bool
     let verb: StewardVerb = .approve
@@ -61,6 +65,7 @@ struct ApprovalForm: Form {
         let parts: [HTML] = [
             resumes && obstacle == nil ? subject.state : "",
             "<p>\(lead)</p>\n",
+            Markup.quotation(agreement.purpose, headed: say("Purpose, in their words")),
             controls.fields(
                 say("Which fields?"), hint: say("Untick those that you do not give."), key: agreement.key,
                 agreement.fields),
@@ -134,6 +139,21 @@ struct ApprovalForm: Form {
 
     func check(_ answers: Answers, preview: Document) async -> Check {
         let button: String = resumes ? title : isRequest ? say("Approve and share") : say("Approve these terms")
-        return await ApprovalCheck(before: agreement, preview: preview, records: records).check(answers, button: button)
+        let page = ApprovalCheck(before: agreement, preview: preview, suspended: suspended, records: records)
+        return await page.check(answers, button: button)
+    }
+
+    func otherRights(in preview: Document) -> String {
+        let rights: Document = .array(preview.list("otherGrants") + suspended.map(\.document))
+        return SHA256.digest(of: Array(JSONWriter.compact(rights).utf8)).description
+    }
+
+    /// The other suspended agreements of these systems. A preview omits them, but they can come back.
+    private var suspended: [Agreement] {
+        neighbours.filter { other in
+            let systems: Set<String> = Set([agreement, other].compactMap { $0.document.filled("consumer") })
+            return other.standing == .suspended && other.code != agreement.code
+                && other.consumerAgency == agreement.consumerAgency && systems.count < 2
+        }
     }
 }

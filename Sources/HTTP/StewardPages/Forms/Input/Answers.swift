@@ -73,7 +73,9 @@ struct Answers: Sendable {
     /// The ticked fields: at least one.
     mutating func fields() -> [String] {
         let names: [String] = data[all: "field"]
-        if names.isEmpty { fail("field", words.say("Tick at least one field beside the key")) }
+        if names.isEmpty {
+            fail("field", words.say("Tick at least one field beside the one that identifies each record"))
+        }
         return names
     }
 

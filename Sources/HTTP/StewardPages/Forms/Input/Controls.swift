@@ -70,7 +70,7 @@ struct Controls: Sendable {
         let boxes: HTML = choices("field", fields.map { Choice(value: $0.name, label: label($0)) })
         let content: HTML = """
             <label class="choice"><input type="checkbox" checked disabled> \
-            <span>\(label(key)) <small>\(words.say("the key, always given"))</small></span></label>
+            <span>\(label(key)) <small>\(words.say("identifies each record, always given"))</small></span></label>
             \(boxes)
             """
         return group("field", legend, hint: hint, content)
@@ -85,7 +85,7 @@ struct Controls: Sendable {
 
     private func meaning(of action: String) -> String {
         switch action {
-        case "get": words.say("one record at a time, by its key")
+        case "get": words.say("one record at a time, by what identifies it")
         case "scan": words.say("search, and keep a copy of all records")
         case "count": words.say("how many records match a question")
         case "watch": words.say("keep a copy up to date")
