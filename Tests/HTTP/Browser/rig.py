@@ -98,6 +98,7 @@ class Browser:
 
     def audit(self, name: str) -> None:
         """Checks the page at 360 px against WCAG AA and for sideways scrolling. Saves NAME.png and NAME-360.png."""
+        self._resize(DESKTOP_PIXELS)  # A new tab has a size of its own.
         self._picture(name)
         self._resize(PHONE_PIXELS)
         self._picture(f"{name}-{PHONE_PIXELS}")

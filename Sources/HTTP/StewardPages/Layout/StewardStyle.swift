@@ -31,12 +31,12 @@ enum StewardStyle {
         .danger { background: var(--bad) } .secondary.danger { color: var(--bad); background: none }
         blockquote { margin: .5rem 0; padding: .25rem .75rem; border-left: .25rem solid var(--line); max-width: 44rem;
           font-style: italic; overflow: hidden; overflow-wrap: anywhere }
-        .verbs li { display: grid; grid-template-columns: 12rem 1fr; align-items: center; gap: .25rem 1rem;
+        .verbs li { display: grid; grid-template-columns: 17rem 1fr; align-items: center; gap: .25rem 1rem;
           margin: .75rem 0 }
         .verbs .button { text-align: center } .verbs p { margin: 0 }
         .field-list { max-width: 44rem; font-size: 1rem } .field-list tbody th { overflow-wrap: anywhere }
         .field-list small, .choice small { display: block } .field-list :is(.tag, thead th) { white-space: nowrap }
-        #main #form dl div { display: grid; row-gap: 0; margin: 0 }
+        #main #form dl div { display: grid; row-gap: 0; margin: 0 } .notice + button { margin-top: .5rem }
         @media (max-width: 40rem) { .verbs li { grid-template-columns: 1fr; justify-items: start } }
         """
 }
