@@ -45,7 +45,8 @@ class Tables:
         self.cluster.kho(f"delete {self.code} --all --yes --context owner")
         self.cluster.kho(f"agreement revoke {self.code}-a")
         self.cluster.kho(f"dataset delete {self.code} --yes")
-        for self.fields in (self.fields[:2], [*self.fields[:2], field("salary", "int64")]):
+        for fields in (self.fields[:2], [*self.fields[:2], field("salary", "int64")]):
+            self.fields = fields
             self.define()
             self.grant("b")
             self.copy()

@@ -21,7 +21,7 @@ class Column:
     field: str
     kind: str
     scale: int = 0
-    #: False once the field is deleted or hidden, while something of the user's keeps the column from being dropped.
+    #: False once the field is deleted or hidden, while its emptied column cannot be dropped yet.
     is_shown: bool = True
 
 

@@ -60,9 +60,7 @@ class Copier:
         except _NoRight as refusal:
             raise self._refused(*refusal.args) from None
         except kho.KhoError as error:
-            self._target.mark("paused" if error.number == PAUSED else "stale")
-            if error.number in (PAUSED, LIMIT_REACHED):
-                raise Transient(Exit.LATER, *wordings(error)) from None
+            self._target.mark("stale")
             if isinstance(error, kho.Unavailable):
                 raise Transient(Exit.UNAVAILABLE, *wordings(error)) from None
             is_unknown = isinstance(error, kho.Unauthenticated)
@@ -77,10 +75,24 @@ class Copier:
                     self._store(caller, answer)
                     if answer.whole and not self._options.follow:
                         return
-            except kho.Denied as error:
+            except kho.KhoError as error:
+                if error.number in (PAUSED, LIMIT_REACHED):
+                    raise Transient(Exit.LATER, *self._stall(caller, error)) from None
                 if error.number != DENIED:
                     raise
                 raise _NoRight(*self._origin(caller)) from None
+
+    def _stall(self, caller: kho.Caller, error: kho.KhoError) -> tuple[str, str]:
+        """A pause or a limit may last for days. Removes what is known to be withdrawn; the texts warn of the rest."""
+        self._target.mark("paused" if error.number == PAUSED else "stale")
+        datasets = caller.describe(self._options.dataset)
+        if datasets and self._gave_copy(*self._origin(caller)):
+            self._target.narrow(datasets[0])
+        (english, vietnamese), name = wordings(error), self._progress.name
+        if self._progress.records:
+            english += f"; until it is whole, {name} may keep rows and values that were erased or withdrawn"
+            vietnamese += f"; cho đến khi đầy đủ, {name} có thể còn các dòng và giá trị đã bị xóa hoặc thu hồi"
+        return english, vietnamese
 
     def _answers(self, caller: kho.Caller) -> Iterator[kho.Changes]:
         """Never ends. KHO-2003 comes out of it only if the caller may not even scan."""
@@ -144,11 +156,11 @@ class Copier:
                 if error.number != LIMIT_REACHED:
                     raise
                 # Trying again would use up each day's limit on the same records.
-                self._target.mark("stale")
+                english, vietnamese = self._stall(caller, error)
                 raise Failure(
                     Exit.LATER,
-                    f"{error}; a scan cannot be resumed, so ask the owner for a higher limit or the right to watch",
-                    f"{wordings(error)[1]}; không thể quét tiếp, hãy đề nghị nâng giới hạn hoặc cấp quyền watch",
+                    f"{english}; a scan cannot be resumed, so ask the owner for a higher limit or the right to watch",
+                    f"{vietnamese}; không thể quét tiếp, hãy đề nghị nâng giới hạn hoặc cấp quyền watch",
                 ) from None
             whole = len(part) < SCAN_ROWS
             now = self._describe(caller)
@@ -175,11 +187,13 @@ class Copier:
 
     def _check_pause(self, dataset: kho.Dataset) -> None:
         """A node would go on by the caller's other rights, and the table would lose columns for the pause's days."""
+        if self._options.anew or self._progress.incoming == described(dataset):
+            return
         held = {each.number for each in self._progress.columns if each.is_shown}
         lost = held - {each.number for each in described(dataset)}
         ends = {field.number: until for field, until in dataset.paused_fields}
         # A field that is lost for another reason must leave the table now.
-        if lost and lost <= ends.keys() and not self._options.anew:
+        if lost and lost <= ends.keys() and self._target.shows(lost):
             error = kho.Denied(f"sharing is paused: until {max(ends[each] for each in lost)}", PAUSED)
             error.vietnamese = "việc chia sẻ đang tạm ngừng"
             raise error
@@ -218,6 +232,9 @@ class Copier:
                 raise self._other_cluster()
         return principal, cluster
 
+    def _gave_copy(self, principal: str, cluster: str) -> bool:
+        return self._progress.principal == principal and self._progress.clusters[-1:] == [cluster]
+
     def _other_cluster(self) -> Failure:
         name = self._progress.name
         return Failure(
@@ -229,7 +246,7 @@ class Copier:
     def _refused(self, principal: str, cluster: str) -> Failure:
         """The right is gone only if the cluster that gave the copy refuses the principal that got it."""
         code, name = self._options.dataset, self._progress.name
-        if self._progress.principal != principal or self._progress.clusters[-1:] != [cluster]:
+        if not self._gave_copy(principal, cluster):
             self._target.mark("stale")
             return Failure(
                 Exit.DENIED,

@@ -23,6 +23,8 @@ class Database(abc.ABC):
     differs: str
     #: An expression for the list `{}` with a parameter appended.
     appended: str
+    #: The condition that the list `{}` has a parameter.
+    listed: str
     #: The DB-API module, and its connection.
     driver: Any
     connection: Any
@@ -50,6 +52,10 @@ class Database(abc.ABC):
     @abc.abstractmethod
     def create_shared(self, statement: str) -> None:
         """Runs a CREATE … IF NOT EXISTS that others may run at the same moment."""
+
+    @abc.abstractmethod
+    def make_private(self, table: str) -> None:
+        """Leaves a new table to its owner alone."""
 
     @abc.abstractmethod
     def scrub(self) -> None:

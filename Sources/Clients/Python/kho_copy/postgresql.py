@@ -34,6 +34,7 @@ class PostgreSQL(Database):
     begin = "BEGIN"
     differs = "IS DISTINCT FROM"
     appended = "array_append({}, %s::text)"
+    listed = "%s::text = ANY({})"
 
     def __init__(self, url: str) -> None:
         try:
@@ -121,6 +122,15 @@ class PostgreSQL(Database):
         with self.transaction():
             self.run("SELECT pg_advisory_xact_lock(hashtextextended('kho-copy', 0))")
             self.run(statement)
+
+    def make_private(self, table: str) -> None:
+        roles = self.run(
+            "SELECT DISTINCT pg_get_userbyid(grantee) FROM pg_class, aclexplode(relacl) "
+            "WHERE oid = to_regclass(quote_ident(%s)) AND grantee NOT IN (0, relowner)",
+            [table],
+        )
+        names = ["PUBLIC", *(self.quoted(each[0]) for each in roles)]
+        self.run(f"REVOKE ALL ON {self.quoted(table)} FROM {', '.join(names)}")
 
     def scrub(self) -> None:
         """Only VACUUM FULL would, and that locks readers out."""

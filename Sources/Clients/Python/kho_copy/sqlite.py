@@ -25,6 +25,7 @@ class SQLite(Database):
     begin = "BEGIN IMMEDIATE"
     differs = "IS NOT"
     appended = "json_insert({}, '$[#]', ?)"
+    listed = "? IN (SELECT value FROM json_each({}))"
     driver = sqlite3
 
     def __init__(self, path: str) -> None:
@@ -104,6 +105,9 @@ class SQLite(Database):
 
     def create_shared(self, statement: str) -> None:
         self.run(statement)
+
+    def make_private(self, table: str) -> None:
+        """Only the file has permissions."""
 
     def scrub(self) -> None:
         self.run("PRAGMA busy_timeout = 0")

@@ -23,6 +23,7 @@ class Table:
         self._names = [database.quoted(each) for each in (*self.columns, WITHHELD, UNSTORED)]
         self._key = self._names[0]
         self._fields = list(self.columns.items())[1:]
+        self._is_shown = f"NOT ({database.listed.format(WITHHELD)})"
 
     def exists(self) -> bool:
         return bool(self.database.columns(self.name))
@@ -50,6 +51,15 @@ class Table:
 
     def empty(self) -> None:
         self.database.run(f"DELETE FROM {self._quoted}")
+
+    def shows(self, name: str) -> bool:
+        """Whether a row does not withhold the column."""
+        return bool(self.database.run(f"SELECT 1 FROM {self._quoted} WHERE {self._is_shown} LIMIT 1", [name]))
+
+    def withhold(self, name: str) -> None:
+        """Empties a column, which needs no lock that readers wait for."""
+        values = f"{self.database.quoted(name)} = NULL, {WITHHELD} = {self.database.appended.format(WITHHELD)}"
+        self.database.run(f"UPDATE {self._quoted} SET {values} WHERE {self._is_shown}", [name, name])
 
     def count_keys(self, changes: list[kho.Change]) -> int:
         """How many of the changed keys have a row."""

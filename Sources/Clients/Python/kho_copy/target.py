@@ -1,11 +1,12 @@
 """A copy in a database: its table, the new copy beside it, and its progress."""
 
+import dataclasses
 import datetime
 import hashlib
 
 import kho
 
-from .columns import UNSTORED, Column, described
+from .columns import UNSTORED, Column, described, successors
 from .database import Database
 from .messages import Exit, Failure, Transient, report
 from .progress import Progress, State
@@ -41,10 +42,11 @@ class Target:
                 progress.incoming = described(dataset)
                 self._incoming.drop()
                 self._incoming.create()
+                self._database.make_private(self._incoming_name)
             if progress.incoming:
                 self._may_lack_values |= not self._incoming.write(answer.rows)
                 if answer.whole:
-                    self._publish(f"{progress.clusters[-1]}/{dataset.number}")
+                    self._publish(self._numbering(dataset))
             else:
                 progress.records -= self._table.count_keys(answer.rows)
                 self._may_lack_values |= not self._table.write(answer.rows)
@@ -64,6 +66,31 @@ class Target:
         if self.progress.principal and self.progress.state != "revoked":
             self.progress.state = state
             self.progress.save(self._database)
+
+    def shows(self, numbers: set[int]) -> bool:
+        """Whether a row of the table shows one of these fields."""
+        table = self._table
+        return any(table.shows(name) for name, each in table.columns.items() if each.number in numbers)
+
+    def narrow(self, dataset: kho.Dataset) -> None:
+        """Removes the values of fields that are neither described nor paused, ahead of a new copy."""
+        progress, table = self.progress, self._table
+        paused = [Column(each.number, each.name, each.kind, each.scale) for each, _ in dataset.paused_fields]
+        same_numbers = self._numbering(dataset) == progress.numbering
+        kept = successors(table.columns, described(dataset) + paused, same_numbers) if table.columns else {}
+        with self._database.transaction():
+            if progress.incoming not in ([], described(dataset)):
+                self._incoming.drop()
+                progress.incoming, progress.position = [], ""
+            for index, (name, column) in enumerate(table.columns.items()):
+                if column.is_shown and name not in kept:
+                    table.withhold(name)
+                    progress.columns[index] = dataclasses.replace(column, is_shown=False)
+                    report(
+                        f"{name} is no longer shown; emptying it", f"{name} không còn được cung cấp; đang xóa giá trị"
+                    )
+            progress.save(self._database)
+        self._database.scrub()
 
     def revoke(self, deletes: bool) -> None:
         """Discards an unfinished copy, and with `deletes` the table's rows."""
@@ -87,15 +114,19 @@ class Target:
     def _incoming(self) -> Table:
         return Table(self._database, self._incoming_name, self.progress.incoming)
 
+    def _numbering(self, dataset: kho.Dataset) -> str:
+        return f"{self.progress.clusters[-1]}/{dataset.number}"
+
     def _check_tables(self, dataset: str) -> None:
         """Refuses a table that is not this copy, and forgets a position that no longer describes the tables."""
         progress, table, name = self.progress, self._table, self.progress.name
         if not table.exists():
-            if progress.columns or progress.dataset != dataset:
+            if progress.columns:
                 with self._database.transaction():
                     self._incoming.drop()
                     progress.delete(self._database)
                 self._database.scrub()
+            if progress.columns or progress.dataset != dataset:
                 self.progress = Progress(name, dataset)
         elif not progress.columns or progress.dataset != dataset:
             raise Failure(
