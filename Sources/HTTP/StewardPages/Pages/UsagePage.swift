@@ -58,7 +58,7 @@ struct UsagePage {
 
     private func table(of code: String, _ sums: [UsageSum], agencies: [Document]) -> HTML {
         let name: String = (try? visit.own(code))?.name ?? code
-        let heads: [HTML] = [words.say("Reads"), words.say("Records"), words.say("Downloads")].map {
+        let heads: [HTML] = [words.say("Reads"), words.say("Records"), words.say("Files")].map {
             "<th scope=\"col\" class=\"number\">\($0)</th>"
         }
         let rows: [HTML] = sums.map { sum -> HTML in
