@@ -20,9 +20,16 @@ extension GatedRead {
     ) throws(ReadRefusal) -> CountPermit {
         if let earlier, earlier.request != request { throw .error(WireError(.internal)) }
         var permit = CountPermit(request: request, paging: message.paging, receipt: earlier?.receipt ?? Receipt())
-        if permit.receipt.id == 0, plan.personal?.isAsked(by: message.selection, query) == true,
-            let read = try admit(query.groupsByValues ? .countByValues : .count, plan, asked: query.fields, view)
-        {
+        guard plan.personal?.isAsked(by: message.selection, query) == true else { return permit }
+        // A field with a value for each record would name a thousand persons for one line and one charge.
+        guard !query.groupsByValues else {
+            throw .error(
+                WireError(
+                    .invalidRequest,
+                    detail: "a count that selects by personal data groups only by a bool or a code list"
+                ))
+        }
+        if permit.receipt.id == 0, let read = try admit(.count, plan, asked: query.fields, view) {
             try logQuery(permit.paging, query, in: read, view)
             permit.receipt = gate.receipt(of: read)
         }
@@ -30,16 +37,13 @@ extension GatedRead {
     }
 
     /// Sends COUNTED. `next` is sealed as its token; nil means that the count is complete. Throws if the
-    /// field has too many values; that error waits for the `asked` line as an answer does.
+    /// field has too many values.
     package func send(
         _ tally: Tally, permit: CountPermit, next: ReadView.Start?, info: ReplyInfo, through plan: AccessPlan,
         _ view: borrowing ReadView
     ) throws(ReadRefusal) {
         guard permit.request == request else { throw .error(WireError(.internal)) }
-        if tally.hasTooManyValues {
-            holdErrors(for: permit.receipt)
-            throw .error(.tooManyValues)
-        }
+        if tally.hasTooManyValues { throw .error(.tooManyValues) }
         var token: [UInt8] = []
         if let next { token = permit.paging.token(for: next, plan, view) }
         let groups: [Counted.Group] = tally.groups.map { Counted.Group(value: $0.value, records: $0.records) }

@@ -8,8 +8,6 @@ import Records
 final class LoggedRead {
     enum Operation {
         case get, multiGet, scan, count, watch
-        /// A count by a field without a code list, which reads by the grants of `scan`.
-        case countByValues
 
         /// As lines have it. It is no raw value, since operations would then be compared as strings.
         var name: String {
@@ -17,7 +15,7 @@ final class LoggedRead {
             case .get: "GET"
             case .multiGet: "MULTIGET"
             case .scan: "SCAN"
-            case .count, .countByValues: "COUNT"
+            case .count: "COUNT"
             case .watch: "WATCH"
             }
         }
@@ -25,7 +23,7 @@ final class LoggedRead {
         var action: Actions {
             switch self {
             case .get, .multiGet: .get
-            case .scan, .watch, .countByValues: .scan
+            case .scan, .watch: .scan
             case .count: .count
             }
         }

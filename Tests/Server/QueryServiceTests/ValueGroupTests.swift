@@ -23,16 +23,19 @@ import Wire
         #expect(try await failure { try await asker.count(by: "name") } == lacksScan)
         #expect(try await failure { try await asker.count(by: "owner") }?.detail.hasSuffix("not personal") == true)
         #expect(try world.lines().isEmpty)
-
-        #expect(try await asker.count("owner > 'A'", by: "district").records == 3)
-        let line: DisclosureLine = try #require(try world.lines().first)
-        #expect(
-            line.operation == "COUNT" && line.agreements == ["scans"]
-                && line.selection.last == .init("group", "district"))
-        #expect(
-            try await refusal { try await asker.count("owner > 'A'", by: "district") } == WireError.limitReached.number)
         try await world.grant("counts", ["get"], "*")
         #expect(try await failure { try await asker.count(by: "district") }?.code == .denied)
+        await world.stop()
+    }
+
+    /// Each house has a capital of its own, and a scan of capitals is free. So the groups would name the houses.
+    @Test func aPersonalFilterCannotListRecordsPastTheLimit() async throws {
+        let world = try await World.logged()
+        try await world.grant("reads", ["scan", "count"], "*", limit: 1)
+        let asker = try await Asker(world, as: "nobody")
+        #expect(try await failure { try await asker.count("owner > 'A'", by: "capital") }?.code == .invalidRequest)
+        #expect(try world.lines().isEmpty)
+        #expect(try await asker.count("district = '219'", by: "capital").groups.count == 3)
         await world.stop()
     }
 
@@ -50,8 +53,6 @@ import Wire
         for name in ["near", "tax"] {
             #expect(try await Asker(world, as: name).count(by: "capital").groups.count == 334)
         }
-        #expect(try await failure { try await owner.count("owner > 'A'", by: "name") } == .tooManyValues)
-        #expect(try world.lines().map(\.event) == [.asked])
         try await until("no snapshot is kept") { world.store.openReadViews == 0 }
         await world.stop()
     }
