@@ -108,7 +108,7 @@ import Testing
 
     @Test(arguments: [
         ("name = 'e\u{301}' OR nmae = 'x'", #"unknown field "nmae""#, 16), ("k CONTAINS '1'", "WORDS", 11),
-        ("name LIKE '%x%'", "its only %", 10), ("name = 7600", "in quotation marks", 7),
+        ("name LIKE '%x%'", "CONTAINS WORDS", 10), ("name = 7600", "in quotation marks", 7),
     ])
     func aRefusedFilterIsExplained(_ text: String, _ reason: String, _ position: Int) {
         let problem = view.explained(Problem(.invalidCondition), filter: text)
