@@ -32,10 +32,11 @@ final class StartedFolder {
         home.remove()
     }
 
-    /// The first of a row, below those that the system hands out by itself.
+    /// The first of a row, below those that the system hands out by itself. It ends in 0, so that a test can move a
+    /// configuration to another row by replacing the other digits.
     static func freePorts() -> Int {
         while true {
-            let port = 10_000 + Int(SystemRandom.uint64() % 1_800) * 11
+            let port = 10_000 + Int(SystemRandom.uint64() % 2_000) * 10
             // Two more for `--stewards`.
             let row: [Endpoint] = (0..<FirstFiles.portCount + 2).map {
                 Endpoint(host: FirstFiles.usualHost, port: port + $0)
