@@ -103,6 +103,7 @@ extension ProcessTests {
             try expectAllRun()
         }
         try #require(errors.contains("KHO-5006"), "\(errors)")
+        #expect(errors.ranges(of: "waiting, since the cluster is low on space").count == 1, "\(errors)")
     }
 
     /// Expects what a full cluster still does, and returns what health says.
