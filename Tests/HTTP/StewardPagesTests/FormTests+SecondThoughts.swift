@@ -42,7 +42,12 @@ extension FormTests {
         try office.cluster.command(["agreement", "suspend", "twice"])
         let form: OpenForm = try await owner.open("/en/agreements/twice/suspend")
         #expect(form.text.contains("only with a new letter") && form["reason"].isEmpty)
+        let line: String = "The providing agency has suspended it too"
+        #expect(try await !owner.get("/en/agreements/twice").text.contains(line))
         try await form.press("check").commit()
+        let page: ShownPage = try await owner.get("/en/agreements/twice")
+        #expect(page.text.contains(line))
+        #expect(!page.links.contains("/en/agreements/twice/suspend"))
         #expect(try office.cluster.run(["agreement", "approve", "twice"]).status != 0)
         try revoke("twice")
     }
