@@ -116,4 +116,36 @@ extension ProcessTests {
             #expect(try Files.text(far + "/last/backup.kho") == name)
         }
     }
+
+    @Test(
+        .enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"),
+        arguments: [["send"], ["send", "--once"]])
+    func aTerminatedTransportLeavesNoProcess(_ words: [String]) async throws {
+        let folder: TemporaryFolder = try TemporaryFolder(prefix: "kho-send")
+        defer { folder.remove() }
+        let (near, far): (String, String) = (folder.path + "/near", folder.path + "/far")
+        for path in [near + "/outbox", far] { try FileAccess.makeFolders(path) }
+        try Files.write(String(repeating: "x", count: 1 << 20), to: near + "/outbox/n1-1.kho")
+        // Every descendant inherits the pipe, which is closed when the last one has ended.
+        var ends: [Int32] = [0, 0]
+        try #require(ChildProcess.inheritance.withLock { _ in pipe(&ends) } == 0)
+        defer { close(ends[0]) }
+        let sender: ChildProcess = try .init(
+            Self.transport, words,
+            environment: ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": far, "RCLONE_BWLIMIT": "1k"]
+                .merging(["RCLONE_DISABLE": "move,copy", "PATH": "/usr/bin:/bin"]) { $1 },
+            descriptors: [(ends[1], STDERR_FILENO)])
+        close(ends[1])
+        defer {
+            kill(-sender.pid, SIGKILL)
+            sender.wait()
+        }
+        try await wait(for: "the upload", seconds: 30) { !Files.names(in: far).isEmpty }
+        sender.signal(SIGTERM)
+        try await wait(for: "the end of rclone", seconds: 20) {
+            var end: pollfd = .init(fd: ends[0], events: 0, revents: 0)
+            return poll(&end, 1, 0) == 1
+        }
+        #expect(Files.names(in: near + "/outbox") == ["n1-1.kho"])
+    }
 }
