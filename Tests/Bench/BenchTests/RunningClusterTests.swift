@@ -243,6 +243,10 @@ import Testing
         // Somebody keeps a real record in the dataset.
         try site.cluster.command(["put", "bench-logged", "0", "f7=024099000001"], as: "bench-owner")
         await #expect(throws: BenchError.self) { try await logged.target.prepare(lookup) }
+        // The warning comes before the first read, which this run does not reach.
+        let refused: String = try site.bench(
+            "run", "--workload", lookup.name, "--out", site.scratch.path + "/logged", succeeds: false)
+        #expect(refused.contains("warning: each read adds"), "\(refused)")
         let foreign: String = "records that kho-bench did not write"
         #expect(try site.bench("clean", succeeds: false).contains(foreign))
         #expect(
