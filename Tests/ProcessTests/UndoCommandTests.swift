@@ -71,6 +71,23 @@ import Testing
         try kho("context add reader --endpoints 127.0.0.1:\(user.port) \(files) --ca data/certificates/ca.crt")
     }
 
+    /// Lists the scratch folder while the undo asks at a terminal, and after a command's output has failed.
+    private func expectNoCopyOutlastsItsUse(_ undo: String, last: Int64) throws {
+        let script: String = """
+            cd "$0"; mkdir scratch; exec 3>&1
+            {
+                timeout 100 sh -c 'until grep -qs "type the number" terminal; do sleep 0.05; done'
+                echo asking $? $(ls scratch) >&3
+                echo no
+            } | script -qfc "'$1' \(undo) --scratch scratch" terminal >/dev/null
+            "$1" archive writes --dataset people --until \(last) --scratch scratch >/dev/full
+            echo failed $? $(ls scratch)
+            """
+        let result: CommandResult = try ChildProcess.run(
+            "/bin/sh", ["-c", script, user.home.path, BuiltPrograms.folder + "/kho"], environment: user.environment)
+        #expect(result.output == "asking 0\nfailed 1\n", "\(result.errors)")
+    }
+
     @Test func aWrongMirrorIsUndoneAndLaterWritesStay() throws {
         try register()
         #expect(Files.names(in: user.path + "/archive").count { $0.hasSuffix("-verified.kho") } == 1)
@@ -89,6 +106,7 @@ import Testing
         #expect(try kho(undo + " --context owner --key other.key", status: 65).errors.contains("another key"))
         #expect(try kho(undo + " --context owner", status: 64).errors.contains("--change-at-most 109"))
         try kho(undo + " --context owner --change-at-most 108", status: 65)
+        try expectNoCopyOutlastsItsUse(undo + " --context owner", last: last)
         let runs: [Document] = try json("archive writes --dataset people --until \(last)")["runs"]?.array ?? []
         let run: [Document?] = ["firstIndex", "lastIndex", "principal", "puts", "deletions"].map { runs.last?[$0] }
         #expect(run == [.int(first), .int(last), "my-agency/owner", 90, 20])
