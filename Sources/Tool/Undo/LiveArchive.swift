@@ -9,6 +9,8 @@ import Replay
 extension Limits {
     /// After this time a committed command is in a piece of a healthy node.
     static let openPieceTime: Duration = .milliseconds(pieceMilliseconds + 1_500)
+    /// After this time a healthy transport has also taken that piece to the far store.
+    static let farPieceTime: Duration = .seconds(10)
 }
 
 /// Waits for the last writes of an archive that still grows.
@@ -27,23 +29,26 @@ package enum LiveArchive {
     }
 
     /// Returns the cluster with the writes of the last seconds, if a node is adding to the archive. Otherwise an import
-    /// that has just ended would be listed in part. `isBehind` says that the wait was in vain.
+    /// that has just ended would be listed in part. `isBehind` says that writes may still be missing.
     package static func settled(
         _ cluster: ArchivedCluster, in path: String, for period: WritePeriod
     ) async throws -> (cluster: ArchivedCluster, isBehind: Bool) {
         guard cluster.fork == nil, isLive(cluster), !period.isOver(at: cluster.end) else { return (cluster, false) }
         StandardStreams.note("waiting for the archive to get the last writes")
         let time: Int64 = WallClock.now(), begun: ContinuousClock.Instant = .now
+        // A log that is ahead of this clock has passed the time already, whatever it lacks.
+        let isTimeComparable: Bool = cluster.end.time.milliseconds < time
         var (cluster, wait): (ArchivedCluster, OpenPieceWait?) = (cluster, OpenPieceWait(in: path))
         while true {
             try await Task.sleep(for: .milliseconds(250))
             let waited: Duration = begun.duration(to: .now)
-            let isOver: Bool = wait?.isOver(after: waited) ?? (waited >= Limits.openPieceTime)
+            let isOver: Bool = wait?.isOver(after: waited) ?? (waited >= Limits.farPieceTime)
             do throws(ReplayError) { cluster = try cluster.grown() ?? cluster } catch { throw CommandError(error) }
-            // In a far store only the log's time tells.
-            let hasPassed: Bool = wait == nil && cluster.end.time.milliseconds >= time
-            if hasPassed || period.isOver(at: cluster.end) { return (cluster, false) }
-            if isOver { return (cluster, wait?.isBehind == true) }
+            if period.isOver(at: cluster.end) { return (cluster, false) }
+            if isOver, let wait, wait.hasRunningNode { return (cluster, wait.isBehind) }
+            // Without a node to ask, as in a far store, only the log's time tells.
+            let hasPassed: Bool = isTimeComparable && cluster.end.time.milliseconds >= time
+            if isOver || (hasPassed && wait == nil) { return (cluster, !hasPassed) }
         }
     }
 

@@ -13,6 +13,8 @@ struct OpenPieceWait {
     private var awaited: [String: Int] = [:]
     /// Whether nodes are running, and none of them had written its piece at the last look.
     private(set) var isBehind: Bool = false
+    /// Whether a node was archiving to the folder at the last look.
+    private(set) var hasRunningNode: Bool = false
 
     /// Returns nil if no node has archived to this folder itself, as in a far store.
     init?(in path: String) {
@@ -35,7 +37,8 @@ struct OpenPieceWait {
             running += 1
             if pending.lowerBound > round { done += 1 }
         }
-        isBehind = running > 0 && done == 0
+        hasRunningNode = running > 0
+        isBehind = hasRunningNode && done == 0
         return running == 0 ? waited >= Limits.openPieceTime : done == running || waited >= Self.patience
     }
 }

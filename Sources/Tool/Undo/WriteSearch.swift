@@ -23,7 +23,7 @@ package struct WriteSearch {
         (self.cluster, self.code) = (cluster, code)
         if let fork = cluster.fork { omissions += [HistoryFork.finding, fork.evidence] }
         if isBehind { omissions.append(LiveArchive.lag) }
-        var endsEarly: Bool = !LiveArchive.isLive(cluster)
+        var endsEarly: Bool = isBehind || !LiveArchive.isLive(cluster)
         if case .index = period.until { endsEarly = true }
         if endsEarly, !period.isOver(at: cluster.end) {
             omissions.append("the archive ends with \(cluster.end.phrase); later writes are not listed")
