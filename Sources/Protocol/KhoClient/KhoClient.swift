@@ -71,6 +71,11 @@ public final class KhoClient: Sendable {
             clusterID: connection.welcome.clusterID)
     }
 
+    /// Calls the action once, on any thread, when a request first has to wait for space in the cluster.
+    package func onFirstLowSpace(_ action: @escaping @Sendable () -> Void) {
+        connector.lowSpaceAction.withLock { $0 = action }
+    }
+
     /// The certificate files in use.
     package var certificates: ClientIdentity { connector.identity }
 

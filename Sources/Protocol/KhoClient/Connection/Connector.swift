@@ -26,6 +26,8 @@ final class Connector: Sendable {
 
     let dialling: Dialling
     let identity: ClientIdentity
+    /// See `KhoClient.onFirstLowSpace`.
+    let lowSpaceAction: Mutex<(@Sendable () -> Void)?> = Mutex(nil)
     private let state = Mutex(State())
 
     init(dialling: Dialling, identity: ClientIdentity) {

@@ -57,6 +57,11 @@ package struct ClusterAccess: Sendable {
                 throw error
             }
             if let now = try? await found.client.nodeTime() { CallerCertificate.warnOfExpiry(nodes.tls, at: now) }
+            found.client.onFirstLowSpace {
+                // The line may have a progress bar.
+                if Terminal.current().errorsAreTerminal { StandardStreams.writeError(asItIs: "\r\u{1B}[K") }
+                StandardStreams.note("waiting, since the cluster is low on space; kho cluster health names the node")
+            }
             return found.client
         }
     }
