@@ -87,4 +87,16 @@ import Testing
         round.take(decoded(Self.rescan()), from: "n2")
         #expect(round.isOver)
     }
+
+    @Test func aCommonMarkWillDoHoweverLittleTimeIsLeft() async throws {
+        func answer(_ index: Int64) -> NodeDigests {
+            NodeDigests(now: .init(appliedIndex: index, datasets: []), marks: [.init(appliedIndex: 5, datasets: [])])
+        }
+        var comparison: DigestComparison = .init(nodes: ["a", "b"])
+        try await comparison.collect(until: .now()) { $0.take(answer(7), from: "a") }
+        #expect(comparison.commonIndex == nil)
+        #expect(comparison.positions.map(\.description) == ["a was last seen at log index 7", "b sent no digests"])
+        try await comparison.collect(until: .now()) { $0.take(answer(8), from: "b") }
+        #expect(comparison.commonIndex == 5)
+    }
 }

@@ -3,7 +3,7 @@ package struct TimeSpan: Sendable, Equatable, CustomStringConvertible {
     /// The length of the span.
     package var milliseconds: UInt64
     /// Whether somebody typed it, so that it is no default.
-    private(set) var isGiven = false
+    package private(set) var isGiven = false
 
     /// Compares the lengths alone.
     package static func == (a: TimeSpan, b: TimeSpan) -> Bool { a.milliseconds == b.milliseconds }

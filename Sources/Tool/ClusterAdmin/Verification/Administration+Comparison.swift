@@ -5,18 +5,13 @@ import KhoClient
 import Localization
 
 extension Administration {
-    /// Milliseconds after which a mark will do. That nodes agreed then says nothing of what came since.
-    private static let markAfterMilliseconds: Double = 3_000
-
     /// Compares the members that answer, until all have told their digests of one index or the time is over.
     ///
     /// - Throws: a failed check if a node meets damage on the way.
     package func compare(_ status: ClusterStatus, until end: MonotonicTime) async throws -> VerifyReport {
         let nodes: [ClusterStatus.Node] = status.nodes.filter { $0.answer != nil && $0.endpoint != nil }
         var comparison = DigestComparison(nodes: nodes.map(\.name))
-        let begin = MonotonicTime.now()
-        while true {
-            comparison.takesMarks = MonotonicTime.now().milliseconds(since: begin) > Self.markAfterMilliseconds
+        try await comparison.collect(until: end) { comparison in
             for (node, answer) in zip(nodes, await askAll(nodes.compactMap(\.endpoint), .clusterFigures)) {
                 guard let digests = try? answer.get() else { continue }
                 if let damage = digests.damage {
@@ -27,8 +22,6 @@ extension Administration {
                 }
                 comparison.take(digests, from: node.name)
             }
-            guard comparison.commonIndex == nil, MonotonicTime.now() < end else { break }
-            try await Task.sleep(for: .milliseconds(50))
         }
         let disputed: [String] = nodes.filter { $0.answer?.alarms.contains("DISPUTED") == true }.map(\.name)
         return VerifyReport(comparison: comparison, disputed: disputed)

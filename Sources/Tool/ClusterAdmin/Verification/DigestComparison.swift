@@ -1,10 +1,15 @@
 import AdminWire
 import Console
+import Core
 import KhoClient
+import Localization
 
 /// Compares what nodes say of their datasets, which is comparable at equal log indexes only: answers are collected until there is an index that every
 /// node has spoken of. While writes go on no two nodes may ever be seen at the same one; then it is a mark, some ten seconds old.
 package struct DigestComparison: Sendable {
+    /// Milliseconds after which a mark will do. That nodes agreed then says nothing of what came since.
+    private static let markAfterMilliseconds: Double = 3_000
+
     /// The nodes' names.
     let nodes: [String]
     /// By node: what it said of what it was then, by index; and of marks before.
@@ -21,6 +26,26 @@ package struct DigestComparison: Sendable {
     package mutating func take(_ answer: NodeDigests, from node: String) {
         for mark in answer.marks ?? [] { marks[node, default: [:]][mark.appliedIndex] = mark }
         answers[node, default: [:]][answer.now.appliedIndex] = answer.now
+    }
+
+    /// Repeats a round of answers until there is a common index or the time is over. In the last round a mark will do.
+    mutating func collect(until end: MonotonicTime, round: (inout Self) async throws -> Void) async throws {
+        let begin: MonotonicTime = .now()
+        while true {
+            try await round(&self)
+            let now: MonotonicTime = .now()
+            takesMarks = now >= end || now.milliseconds(since: begin) > Self.markAfterMilliseconds
+            guard commonIndex == nil, now < end else { return }
+            try await Task.sleep(for: .milliseconds(50))
+        }
+    }
+
+    /// The last index of each node, which shows the one that lags.
+    package var positions: [Message] {
+        nodes.map { node in
+            guard let index = answers[node]?.keys.max() else { return "\(node) sent no digests" }
+            return "\(node) was last seen at log index \(index)"
+        }
     }
 
     /// The newest index at which every node was seen; otherwise, if that will do, the newest mark that all have passed.

@@ -24,16 +24,22 @@ extension ClusterCommand {
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
+        /// Without `--timeout`. A node that has just started must catch up, and its first mark takes 10 s more.
+        private static let comparisonTime: TimeSpan = .init(milliseconds: 60_000)
+
         func run() async throws {
             let administration = try cluster.administration()
             let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
             let status = try await everyNode(administration, until: end)
             try status.checkLevelIsKnown(by: status.nodes)
             let addresses = status.nodes.compactMap(\.endpoint)
-            var result = try await administration.compare(status, until: end)
+            let limit: TimeSpan = cluster.timeout.isGiven ? cluster.timeout : Self.comparisonTime
+            var result = try await administration.compare(
+                status, until: cluster.timeout.isGiven ? end : .now().adding(milliseconds: limit.milliseconds))
             guard result.comparison.commonIndex != nil else {
                 throw CommandError.checkFailed(
-                    "the nodes reached no common log index within \(cluster.timeout)", remedy: "a longer --timeout, or a time with fewer writes")
+                    "the nodes reached no common log index within \(limit)", details: result.comparison.positions,
+                    remedy: "a longer --timeout, or a time with fewer writes")
             }
             if !quick { result.rescans = await rescanned(status.nodes.map(\.name), addresses, administration) }
             output.print(result.report)
