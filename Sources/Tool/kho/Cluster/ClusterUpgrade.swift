@@ -53,7 +53,11 @@ extension ClusterCommand {
             }
             // A migration must not give checksums to a state that is wrong already.
             let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
-            try await administration.compare(status, until: end).check()
+            let compared: VerifyReport = try await administration.compare(status, until: end)
+            try compared.check()
+            if compared.comparison.commonIndex == nil {
+                StandardStreams.warn("the nodes reached no common log index, so their states were not compared")
+            }
             if !yes { try Self.confirm(status.clusterName, from: level, to: next) }
             let request = UpgradeRequest(level: next, without: without.isEmpty ? nil : without)
             // Only the leader knows why not. Others would say no more than that they do not lead.
