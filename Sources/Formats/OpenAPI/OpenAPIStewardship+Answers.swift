@@ -74,7 +74,7 @@ extension OpenAPIStewardship {
             "ownerName": text, "consumerAgencyName": text, "consumerName": text, "datasetName": text,
             "key": described("The key's name. Every reading action gives the keys"), "keyTitle": text,
             "keySensitivity": text, "fieldDetails": list(of: "ListedField"), "someRecords": truth, "refused": truth,
-            "seen": seen,
+            "ownerSuspendedToo": truth, "seen": seen,
         ]
         let stamp: Document = [
             "act": text, "at": time, "by": described("AGENCY/SYSTEM"), "as": described("steward or administrator"),

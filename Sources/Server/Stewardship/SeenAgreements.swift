@@ -50,6 +50,11 @@ struct SeenAgreements {
         if hearsNews || dataset.listed { members += content(of: agreement, on: dataset) }
         if agreement.condition != nil { members.append(.init("someRecords", true)) }
         if agreement.state == .revoked, agreement.decided?.act == .refuse { members.append(.init("refused", true)) }
+        // The one stamp of a suspension is the administrator's if both have suspended it.
+        if agreement.state == .suspended, agreement.ownersWord == .suspension, agreement.suspended?.isBySteward != true
+        {
+            members.append(.init("ownerSuspendedToo", true))
+        }
         if side == .owner {
             members.append(.init("seen", .string(OwnedObject(dataset, agreement).digest(in: catalogue))))
         }

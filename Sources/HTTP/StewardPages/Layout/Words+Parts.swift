@@ -42,7 +42,9 @@ extension Words {
     /// The stamps with their reasons, the oldest first.
     func history(_ agreement: Agreement) -> HTML {
         let lines: [HTML] = agreement.stamps.map { "<p>\(isolated: stamp($0))</p>\(Markup.quotation($0.reason))\n" }
-        return "\(lines)"
+        guard agreement.isSuspendedByBoth else { return "\(lines)" }
+        let both: String = say("The providing agency has suspended it too. Resuming it needs that agency's new letter.")
+        return "\(lines)<p>\(both)</p>\n"
     }
 
     /// The link to the form for pauses; nothing if the pause is the data centre's, which a steward cannot change.

@@ -39,6 +39,8 @@ struct Agreement: Sendable {
     var proposed: Stamp? { document["proposed"].map(Stamp.init) }
     var decided: Stamp? { document["decided"].map(Stamp.init) }
     var suspended: Stamp? { document["suspended"].map(Stamp.init) }
+    /// Whether the owner has suspended it beside the data centre, which leaves no stamp.
+    var isSuspendedByBoth: Bool { document["ownerSuspendedToo"]?.bool == true }
     /// The oldest first.
     var stamps: [Stamp] { [proposed, decided, suspended].compactMap { $0 }.sorted { $0.time < $1.time } }
     var pause: Pause? { document["pause"].map(Pause.init) }

@@ -31,7 +31,8 @@ struct AgreementPage {
         let kind: String = isRequest ? words.say("Request") : words.say("Agreement")
         let pauses: [HTML] = agreement.isOver ? [] : [agreement.pause, agreement.datasetPause].map(words.notice)
         let history: HTML =
-            agreement.stamps.isEmpty ? "" : "<h2>\(words.say("History"))</h2>\n\(words.history(agreement))"
+            agreement.stamps.isEmpty && !agreement.isSuspendedByBoth
+            ? "" : "<h2>\(words.say("History"))</h2>\n\(words.history(agreement))"
         return visit.page(
             "\(kind) \(agreement.code): \(words.standing(agreement))", trail: [words.crumb(.agreements)],
             """
@@ -113,6 +114,7 @@ struct AgreementPage {
             return [
                 verb("resume", words.say("Resume"), words.say("Put it in force again, whole or in part.")), revoke,
             ]
+        case .suspended where agreement.isSuspendedByBoth: return [revoke]
         case .suspended:
             let effect: String = words.say("Suspend it yourself too, so that it is not resumed without your letter.")
             return [verb("suspend", words.say("Suspend"), effect), revoke]
