@@ -17,7 +17,7 @@ package final class CommandStage: Sendable {
 
     /// Takes Ctrl-C and its like from now on.
     package init() {
-        for number in [SIGINT, SIGTERM, SIGHUP] {
+        for number in [SIGINT, SIGTERM, SIGHUP, SIGQUIT] {
             let before = signal(number, SIG_IGN)
             // Under nohup a hangup ends nothing.
             if number == SIGHUP, unsafeBitCast(before, to: Int.self) == unsafeBitCast(SIG_IGN, to: Int.self) { continue }
@@ -25,7 +25,8 @@ package final class CommandStage: Sendable {
             // That the handler holds its source keeps it alive as long as the process.
             source.setEventHandler { [self] in
                 _ = source
-                StandardStreams.write("\n")
+                // After a hangup this fails, which must not end the process yet.
+                _ = write(STDOUT_FILENO, "\n", 1)
                 state.withLock { $0.onSignal }?()
                 end(state.withLock { $0.signalStatus })
             }

@@ -1,5 +1,6 @@
 import Console
 import Core
+import Glibc
 import Localization
 import Replay
 import Synchronization
@@ -8,6 +9,9 @@ import Synchronization
 ///
 /// A command makes only one, and calls `remove` before it ends.
 package final class ArchiveScratch: Sendable {
+    /// A failed write to a standard stream ends the process by `exit`, which runs no `defer`.
+    private static let removedAtExit: Mutex<ScratchFolder?> = .init(nil)
+
     private let stage: CommandStage = .init()
     private let place: ScratchPlace
     private let folder: ScratchFolder
@@ -27,6 +31,8 @@ package final class ArchiveScratch: Sendable {
     /// Makes the folder.
     package init(_ place: ScratchPlace) throws(CommandError) {
         (self.place, folder) = (place, try place.makeFolder())
+        Self.removedAtExit.withLock { [folder] in $0 = folder }
+        atexit { ArchiveScratch.removedAtExit.withLock { $0?.remove() } }
         stage.onSignal { [self] in
             signalled.store(true, ordering: .relaxed)
             end()

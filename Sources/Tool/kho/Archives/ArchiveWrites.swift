@@ -36,6 +36,8 @@ extension ArchiveCommand {
                 chosen, in: inventory.folder, for: period)
             let search: WriteSearch = try WriteSearch(
                 cluster, dataset: dataset, period: period, in: scratch.path, isBehind: isBehind)
+            // A pager may keep the output waiting, or end the process by SIGPIPE.
+            scratch.remove()
             output.print(search.report)
             guard !search.omissions.isEmpty else { return }
             throw CommandError.checkFailed(

@@ -73,6 +73,8 @@ struct DatasetUndo: AsyncParsableCommand {
 
         let plan: UndoPlan = try await UndoPreparation(request, of: dataset, by: client, from: inventory)
             .plan(in: scratch.path) { StandardStreams.note("waiting for the archive to get the last writes") }
+        // The question may stay open for long. The plan's old records are in a file without a name.
+        scratch.remove()
         let report: UndoReport = .init(plan)
         report.announce()
         if !dryRun, plan.changes > 0 { try confirm(plan.changes) }
