@@ -6,7 +6,7 @@ consumer: xa-viet-yen/mot-cua
 actions: [get, scan, count]
 fields: [name, commune, licence_date]
 purpose: Giải quyết thủ tục hành chính
-until: 2027-12-31
+until: 2099-12-31
 state: approved
 ---
 kind: agreement
@@ -17,5 +17,5 @@ actions: [get, scan, count]
 fields: [owner]
 where: commune = $principal.commune
 purpose: Thủ tục của xã mình
-until: 2027-12-31
+until: 2099-12-31
 state: proposed
