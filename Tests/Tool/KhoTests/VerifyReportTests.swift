@@ -1,4 +1,6 @@
+import AdminWire
 import Console
+import Core
 import KhoClient
 import Testing
 
