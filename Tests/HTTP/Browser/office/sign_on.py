@@ -43,7 +43,7 @@ class SignOn:
             "dau-moi.example.vn": f"127.0.0.1:{proxy}",
             "code: sso": f"code: {code}",
             "dau-moi-http": code,
-            "2028-12-31": "2099-12-31",
+            "LAST-DAY": "2099-12-31",
             ":7400": f":{node}",
             ":8090": f":{pages}",
             ":8091": f":{monitor}",
