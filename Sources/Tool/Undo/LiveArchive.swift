@@ -10,7 +10,7 @@ extension Limits {
     /// After this time a committed command is in a piece of a healthy node.
     static let openPieceTime: Duration = .milliseconds(pieceMilliseconds + 1_500)
     /// After this time a healthy transport has also taken that piece to the far store.
-    static let farPieceTime: Duration = .seconds(10)
+    package static let farPieceTime: Duration = .seconds(10)
 }
 
 /// Waits for the last writes of an archive that still grows.
@@ -31,7 +31,7 @@ package enum LiveArchive {
     /// Returns the cluster with the writes of the last seconds, if a node is adding to the archive. Otherwise an import
     /// that has just ended would be listed in part. `isBehind` says that writes may still be missing.
     package static func settled(
-        _ cluster: ArchivedCluster, in path: String, for period: WritePeriod
+        _ cluster: ArchivedCluster, in path: String, for period: WritePeriod, farWait: Duration = Limits.farPieceTime
     ) async throws -> (cluster: ArchivedCluster, isBehind: Bool) {
         guard cluster.fork == nil, isLive(cluster), !period.isOver(at: cluster.end) else { return (cluster, false) }
         StandardStreams.note("waiting for the archive to get the last writes")
@@ -42,7 +42,7 @@ package enum LiveArchive {
         while true {
             try await Task.sleep(for: .milliseconds(250))
             let waited: Duration = begun.duration(to: .now)
-            let isOver: Bool = wait?.isOver(after: waited) ?? (waited >= Limits.farPieceTime)
+            let isOver: Bool = wait?.isOver(after: waited) ?? (waited >= farWait)
             do throws(ReplayError) { cluster = try cluster.grown() ?? cluster } catch { throw CommandError(error) }
             if period.isOver(at: cluster.end) { return (cluster, false) }
             if isOver, let wait, wait.hasRunningNode { return (cluster, wait.isBehind) }

@@ -7,7 +7,7 @@ import Testing
 
 /// Archives in which no running node says whether pieces are pending.
 @Suite struct LiveArchiveTests {
-    enum Copy: CaseIterable { case growing, stalled, aheadOfThisClock, ofANodesFolder }
+    enum Copy: CaseIterable { case growing, stalled, aheadOfThisClock }
 
     @Test(arguments: Copy.allCases) func onlyALaterEntryShowsThatNothingIsPending(_ copy: Copy) async throws {
         let archive: TestArchive = try TestArchive(), later: Int64 = WallClock.now() + 3_600_000
@@ -19,13 +19,9 @@ import Testing
         archive.now = max(archive.now, later)
         try archive.put("a", "pending")
         if copy == .growing { try archive.flush() }
-        if copy == .ofANodesFolder {
-            try FileAccess.makeFolders(archive.folder + "/nodes/n1")
-            try FileAccess.replace(archive.folder + "/nodes/n1/note", [])
-        }
         let period: WritePeriod = .init(since: .index(listed.end.index))
         let (cluster, isBehind): (ArchivedCluster, Bool) = try await LiveArchive.settled(
-            listed, in: archive.folder, for: period)
+            listed, in: archive.folder, for: period, farWait: .zero)
         let search: WriteSearch = try .init(
             cluster, dataset: "houses", period: period, in: archive.scratch, isBehind: isBehind)
         #expect(search.omissions.isEmpty == (copy == .growing))

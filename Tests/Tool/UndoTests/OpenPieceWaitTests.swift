@@ -51,6 +51,7 @@ import Testing
         _ = try node()
         expect(isOver: false, second: 6)
         expect(isOver: true, second: 7)
+        #expect(!wait.hasRunningNode)
         #expect(!wait.isBehind)
     }
 }
