@@ -86,8 +86,18 @@ struct TargetChoice: ParsableArguments {
         }
         for line in target.findings { Output.say(line) }
         Output.say("\(Output.grouped(Double(load.records))) records of \(load.valueBytes) bytes are loaded")
+        if workload.isLogged { Output.note(Self.loggingWarning) }
         return session
     }
+
+    /// The sizes are those of the shapes 64x16 and 1x1: reads that arrive together share a line.
+    private static let loggingWarning: String = """
+        warning: each read adds about 65 to 350 bytes to a query node's disclosure log: 0.4 to 2 GB a minute at \
+        100,000 reads/s
+          The lines stay for [disclosures] keep_days, also after clean. A node without room for more shows no \
+        personal data to anybody.
+          A fixed rate bounds them, as in run --shape open-1000.
+        """
 
     /// The dataset of a workload. Throws if a consumer cannot run it.
     static func dataset(for workload: Workload, connections: Int) throws -> SyntheticDataset {
