@@ -71,11 +71,12 @@ import Testing
         try user.expect(user.run("stop", other))
 
         FileAccess.removeTree(other + "/n1/data")
-        expect(try user.start(), 65, "KHO-8114", "kho node restore")
+        expect(try user.start(), 65, "KHO-8114", "/archive --key ")
         #expect(!Files.exists(other + "/n1/data"))
         // Nor does the directory of a new node take the place of the lost one.
         try user.expect(user.run("node", "new", other + "/n1.toml"))
-        expect(try user.start(), 65, "KHO-8114", "kho node restore")
+        FileAccess.removeTree(other + "/archive")
+        expect(try user.start(), 65, "KHO-8114", "kho node restore BACKUP")
         #expect(user.children == [])
     }
 

@@ -46,6 +46,7 @@ extension ProcessTests {
         try await small.succeed(["node", "backup", "--local", archive, "--config", config])
 
         let shown: String = try kho("node", "backup-key", key, "--rotate")
+        #expect(shown.contains("release 0.4.0 cannot read"))
         let fingerprint: Substring = try #require(shown.firstMatch(of: /[0-9a-f]{16}/)?.output)
         #expect(try kho("node", "status", "n1").contains(fingerprint))
         #expect(try health().contains("n2 lacks the backup key \(fingerprint) of n1"))
@@ -57,7 +58,7 @@ extension ProcessTests {
         try kho("node", "backup-key", other, "--rotate")
         let merged: String = try kho("node", "backup-key", key, "--merge", other)
         #expect(merged.contains("lacks the key \(fingerprint)"))
-        #expect(merged.contains("if it is a retired key"))
+        #expect(merged.contains("if it is a retired key") && !merged.contains("0.4.0"))
         #expect(try !kho("node", "backup-key", other, "--merge", key).contains("retired"))
         #expect(try !health().contains("backup key"))
         unlink(other)

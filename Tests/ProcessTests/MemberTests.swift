@@ -165,6 +165,7 @@ extension ProcessTests {
         #expect(asked.status == 64 && asked.errors.contains("--yes"), "\(asked.errors)")
         let removed = try members.cluster.run(["member", "remove", "n1", "--yes"])
         #expect(removed.status == 0 && removed.errors.contains("keep the audit files of n1"), "\(removed.errors)")
+        #expect(removed.errors.contains("no later erasure reaches the data directory of n1"))
         members.cluster.kill("n1")
         #expect(try await members.succeed(["audit", "-o", "json"]).contains("member.remove"))
         #expect(try await members.voters() == ["n2", "n3", "n4"])

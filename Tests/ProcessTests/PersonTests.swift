@@ -134,6 +134,13 @@ extension ProcessTests {
         #expect(try cluster.run(search + ["--consumer", "cong-an"]).status == 64)
         #expect(try cluster.run(search.dropLast() + ["-f", held]).status == 64)
 
+        // A read from before a dataset was entered is of a deleted one with the same code, perhaps an unlisted one.
+        let backdate: String = #"cp -r "$0/disclosures" "$1" && sed -i 's/"time":"..../"time":"2001/' "$1"/*.jsonl"#
+        try #require(ChildProcess.run("/bin/sh", ["-c", backdate, small.query.folder, folder + "/old"]).status == 0)
+        let earlier: CommandResult = try cluster.run(search + ["--files", folder + "/old", "-o", "json"])
+        #expect(try json(earlier)["lines"] == [])
+        #expect(earlier.errors.contains("an earlier dataset had the code dan"), "\(earlier.errors)")
+
         // A placeholder that many records share ends at the limit.
         for start in stride(from: 0, through: Limits.personRecords, by: 500) {
             let end = min(start + 500, Limits.personRecords + 1)

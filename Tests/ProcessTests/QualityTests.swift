@@ -105,6 +105,10 @@ extension ProcessTests {
         #expect(seen["count"] == 12 && seen["unchecked"] == ["commune"] && seen["seesAll"] == false)
         #expect(partial.errors.contains("The codes of these fields were not checked: commune."))
         #expect(seen["warnings"]?.array?.count == 2 && forms[1].contains("Only the chosen datasets"))
+        // A list of which it sees nothing is not even named to it.
+        _ = try await world.succeed(["agreement", "revoke", "q-xa-partner"])
+        let blind: CommandResult = try await world.run(check + ["--empty", "commune"], as: partner.identity)
+        #expect(try json(blind.output)["unchecked"] == [] && blind.errors.contains("Codes are checked only where"))
 
         // Mistakes leave an earlier file as it is.
         try Files.write("-----BEGIN CERTIFICATE-----\n", to: path("certificate.html"))

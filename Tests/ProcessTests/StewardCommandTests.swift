@@ -166,10 +166,16 @@ extension ProcessTests {
         #expect(try object(kho("agreement", "suspend", code, "-o", "json", as: "owner"))["effect"] == "unchanged")
         try kho("get", "ho", "1", as: "tax", status: 1, says: "KHO-2004")
         #expect(try kho("agreement", "list", as: "tax").output.contains("Chờ hồ sơ"))
+        try kho("agreement", "approve", code, as: "owner", says: "lifts a suspension")
+        #expect(try !kho("agreement", "approve", code, as: "owner").errors.contains("suspension"))
+        try kho("agreement", "suspend", code, as: "owner")
         try kho("agreement", "approve", code, status: 65, says: "--reference")
         try kho("agreement", "approve", code, "--reference", "12/CV", says: "granted fields: name\n")
         try kho("agreement", "suspend", code)
-        try kho("agreement", "approve", code, says: "granted fields: name\n")
+        let lifted: CommandResult = try kho("agreement", "approve", code, says: "granted fields: name\n")
+        #expect(lifted.errors.contains("lifts a suspension"))
+        let folder: String = "--to=\(cluster.folder)/exported"
+        #expect(try !kho("catalogue", "export", folder).errors.contains("pause"))
 
         let today = CalendarDate(day: Int32((WallClock.now() + 7 * 3_600_000) / 86_400_000)).text
         let (until, reason) = ("--until=2099-12-31", "--reason=Bảo trì")
@@ -179,6 +185,7 @@ extension ProcessTests {
         #expect(try kho("agreement", "show", code).output.contains(" until 2099-12-31\n"))
         #expect(try kho("agreement", "list", as: "tax", says: "\"Bảo trì\"").output.contains("  paused  "))
         try kho("agreement", "approve", code, says: "an approval ends no pause")
+        try kho("catalogue", "export", folder, "--force", says: "agreement \(code) has a pause")
         try kho("agreement", "pause", code, "--urgent", "--until=30/12/2099", reason, as: "owner", says: "it replaces")
         try kho("dataset", "pause", "ho", "--cancel", as: "owner", says: "kho agreement pause --cancel")
         try kho("agreement", "pause", code, "--cancel", as: "owner")
@@ -187,6 +194,7 @@ extension ProcessTests {
         try kho("dataset", "pause", "ho", "--urgent", until, reason)
         try kho("get", "ho", "1", as: "tax", status: 77, says: "until 2099-12-31: \"Bảo trì\"\nkho: error KHO-2005")
         try kho("dataset", "list", says: "dataset ho has a pause from")
+        try kho("catalogue", "export", folder, "--force", says: "the files have no pauses")
         try kho("get", "ho", "1", status: 1, says: "only a consumer's certificate")
         try kho("get", "ho", "1", as: "owner")
         let partly = try kho("dataset", "review", "ho", "none", as: "owner", status: 77, says: "dataset none: ")
