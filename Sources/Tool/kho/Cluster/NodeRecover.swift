@@ -84,6 +84,9 @@ extension NodeCommand {
             let time = TimestampText.write(found.time)
             StandardStreams.note(
                 "the last entry of \(node) is \(found.last.index), of \(time); what was written later is lost")
+            StandardStreams.warn("records that were erased after that entry come back, and must be erased again")
+            // Another node may have archived, whatever this one's configuration says.
+            StandardStreams.note("if kho archive list shows an archive that ends later, restore that instead")
             let typed: String
             if let cluster {
                 typed = cluster
