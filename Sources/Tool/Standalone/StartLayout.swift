@@ -2,6 +2,7 @@ import ClusterAdmin
 import Configuration
 import Console
 import Core
+import LocalCluster
 import Localization
 import NodeFiles
 
@@ -62,6 +63,11 @@ struct StartLayout: Sendable {
     /// The refusal to go on without the data of a cluster that was formed.
     var lostData: CommandError {
         let key = storage.backupKey ?? folder.file("backup.key")
+        // An archive also has the writes and erasures since its last backup.
+        let archive: String? = (storage.archive?.folder).flatMap { path in
+            Files.names(in: path).contains { $0.hasSuffix(".kho") } ? path : nil
+        }
+        let (source, config): (String, String) = (archive ?? "BACKUP", folder.file("n1.toml"))
         return CommandError(
             NodeError.noDirectory(path: storage.data).number,
             "the data of \(storage.name) is missing from \(storage.data), and no new cluster is formed in its place",
@@ -69,7 +75,7 @@ struct StartLayout: Sendable {
                 "if it was moved or its disk is not mounted, put it back; for an empty cluster, use a new directory",
                 "\(query.data) may still have all records: docs/start.md says how to recover them",
             ],
-            remedy: "kho node restore BACKUP --key \(shell: key) --config \(shell: folder.file("n1.toml"))",
+            remedy: "kho node restore \(shell: source) --key \(shell: key) --config \(shell: config)",
             status: .badData)
     }
 }
