@@ -1,3 +1,4 @@
+import AdminWire
 import ArgumentParser
 import Catalogue
 import ClusterAdmin
@@ -5,6 +6,7 @@ import Console
 import Core
 import Glibc
 import KhoClient
+import Localization
 import Transfer
 
 /// `kho catalogue`
@@ -40,11 +42,20 @@ struct CatalogueCommand: ParsableCommand {
         func run() async throws {
             let folder = CatalogueFolder(path: to)
             try folder.check(replacing: force, settings: try cluster.settings())
-            let rows = try folder.write(try await WholeCatalogue.atRest(try cluster.administration()), replacing: force)
+            let administration: Administration = try cluster.administration()
+            var pauses: [Message] = []
+            for kind: ObjectKind in [.dataset, .agreement] {
+                let objects = try await administration.call(.catalogueList, ListRequest(kind: kind.name, meta: true))
+                pauses += StewardReports.pauses(among: objects, of: kind, now: WallClock.now())
+            }
+            let rows = try folder.write(try await WholeCatalogue.atRest(administration), replacing: force)
             output.print(
                 Report(
                     schema: "kho.catalogue.export/1", body: ["files": .array(rows)], rows: "files",
                     columns: [.init("FILE", "file"), .init("KIND", "kind"), .init("OBJECTS", "objects", .count)]))
+            guard !pauses.isEmpty else { return }
+            StandardStreams.warn("the files have no pauses: announce these again in a cluster that you fill from them")
+            pauses.forEach(StandardStreams.note)
         }
     }
 }
