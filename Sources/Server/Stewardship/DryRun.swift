@@ -40,7 +40,11 @@ struct DryRun: Sendable {
             else { throw .refused(.changedSinceSeen) }
         }
         (self.command, self.seen, outcome) = (command, seen, copy)
-        (answer, isUnchanged) = (result.answer, result.isUnchanged)
+        var members: [Document.Member] = result.answer.members ?? []
+        if command.verb == .approve, expected == nil, let warning = object?.agreement?.approvalWarning {
+            members.append(.init("warnings", [.string(warning)]))
+        }
+        (answer, isUnchanged) = (.object(members), result.isUnchanged)
         terms = result.results.compactMap(copy.auditTerms)
         if case .steward(let agency) = asker, !command.takesAway { throttled = agency } else { throttled = nil }
     }
@@ -64,6 +68,13 @@ struct DryRun: Sendable {
         command.document = .object(members)
         if seen != .null, catalogue.level.guardsDecisions { command.policyIndex = catalogue.policyIndex }
         return (command, seen.string)
+    }
+}
+
+extension Agreement {
+    /// The warning for an approval without `seen`, whose sender may not know of a colleague's suspension.
+    package var approvalWarning: String? {
+        state == .suspended ? "this approval lifts a suspension; kho agreement show \(code) says whose and why" : nil
     }
 }
 

@@ -94,7 +94,10 @@ package final class StewardService: Sendable {
                 throw .refused(WireError(.throttled, retryAfterMilliseconds: wait))
             }
             let entry: Command = Command.act(dryRun.command, actor: caller.principal).by(caller.bearer)
-            if let answer = try await propose(entry) { return answer }
+            guard let answer = try await propose(entry) else { continue }
+            // Only the dry run knows whether an approval had `seen`.
+            guard command.verb == .approve, let warnings = dryRun.answer["warnings"] else { return answer }
+            return .object((answer.members ?? []) + [.init("warnings", warnings)])
         }
         throw .refused(WireError(.unavailable, retryAfterMilliseconds: 1_000))
     }

@@ -29,7 +29,7 @@ extension AdminService {
             var difference: CatalogueDifference
             /// The dataset whose records it asks about, as it is before the change.
             var dataset: Dataset?
-            /// The warnings of `UniqueIndexCheck`, of a class that shows nothing, and of values that stay.
+            /// The warnings of `UniqueIndexCheck`, a class that shows nothing, an approval, and values that stay.
             var warnings: [String] = []
         }
     }
@@ -114,6 +114,9 @@ extension AdminService {
                     }
                 }
                 if result.kind == .dataset, let warning = changed.dataset(code: result.code)?.classWarning {
+                    warnings.append(warning)
+                }
+                if change.verb == .approve, let warning = before.agreement(code: result.code)?.approvalWarning {
                     warnings.append(warning)
                 }
                 if let terms = changed.auditTerms(after: result) { plan.terms.append(terms) }
