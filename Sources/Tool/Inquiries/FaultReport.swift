@@ -32,6 +32,9 @@ package struct FaultReport {
         self.index = index
     }
 
+    /// A list that the caller does not see at all is not named to it, so this is always said.
+    package static let scope: Message = "Codes are checked only where you may read the whole code list."
+
     /// What the list leaves out.
     package var gaps: [Message] {
         var gaps: [Message] = []
@@ -49,11 +52,7 @@ package struct FaultReport {
     /// The report for people.
     package var document: ReportDocument {
         let (records, faults) = (HumanText.grouped(search.records), HumanText.grouped(search.faultCount))
-        // A list that the caller does not see at all is not named to it, so this is always said.
-        let notes: [Message] = [
-            "Records checked: \(records). Faults: \(faults).",
-            "Codes are checked only where you may read the whole code list.",
-        ]
+        let notes: [Message] = ["Records checked: \(records). Faults: \(faults).", Self.scope]
         let rows = search.faults.map { fault -> [ReportCell] in
             [.text(RecordRows.text(of: fault.key)), .text(name(of: fault)), .message(.word(fault.kind.words))]
         }

@@ -51,6 +51,7 @@ struct DatasetCheck: AsyncParsableCommand {
         try output.write(result.document, data: result.data)
         if report.file != nil || report.output.output != .table {
             for note in result.gaps { StandardStreams.warn(note) }
+            StandardStreams.note(FaultReport.scope)
         }
         guard result.search.faultCount > 0 else { return }
         throw CommandError.checkFailed(
