@@ -18,7 +18,8 @@ struct ListedDatasets {
         let words = Fold.text(text).utf8.split(separator: 0x20).map { String(decoding: $0, as: UTF8.self) }
         let listed = Page.sorted(catalogue.datasets.filter(\.listed), after: query.after, code: \.code)
         let found = listed.lazy.filter { words.isEmpty || has($0, words) }
-        return Page.document("datasets", Page.of(found, bytesMax: bytesMax, code: \.code, document: document))
+        let page = Page.of(found, bytesMax: bytesMax, code: \.code) { document($0, for: asker) }
+        return Page.document("datasets", page)
     }
 
     /// Whether all folded words occur in what is shown of the dataset.
@@ -35,7 +36,11 @@ struct ListedDatasets {
     private func ownerName(of dataset: Dataset) -> String { catalogue.agency(dataset.owner)?.name ?? "" }
 
     /// The dataset's entry, without a field's code list, which may be unlisted.
-    private func document(_ dataset: Dataset) -> Document { .object(entry(of: dataset, fieldsWith: [])) }
+    private func document(_ dataset: Dataset, for asker: Asker) -> Document {
+        let members: [Document.Member] = entry(of: dataset, fieldsWith: [])
+        guard asker == .administrator, let day = dataset.entered else { return .object(members) }
+        return .object(members + [.init("entered", .string(CalendarDate(day: day.rawValue).text))])
+    }
 
     /// The members of the dataset's entry, with these further members of each field.
     func entry(of dataset: Dataset, fieldsWith further: [String]) -> [Document.Member] {

@@ -34,19 +34,27 @@ package struct ShownData {
     private var found: Set<Entry> = []
     /// Lines that stay out of the answer, counted by the codes of their unlisted or deleted datasets.
     package private(set) var unlisted: [String: Int] = [:]
+    /// The same of lines from before the day on which their listed dataset was entered. A line has only the code, which
+    /// a deleted dataset had then.
+    package private(set) var earlier: [String: Int] = [:]
+    private var entered: [String: CalendarDate] = [:]
     /// The datasets whose reads no number finds. The person is told only of the listed ones.
     package let withoutPerson: [UnsearchedDataset]
 
     private var listedWithoutPerson: [UnsearchedDataset] { withoutPerson.filter { datasets[$0.code] != nil } }
 
-    /// Takes the catalogue's documents of each kind.
+    /// Takes the catalogue's documents of each kind, and the datasets of the steward method `catalogue`.
     package init(
-        person: PersonNumber, datasets: [Document], agencies: [Document], principals: [Document], rules: [Document]
+        person: PersonNumber, datasets: [Document], agencies: [Document], principals: [Document], rules: [Document],
+        listed: [Document] = []
     ) {
         self.person = person
         withoutPerson = UnsearchedDataset.all(among: datasets)
         for dataset in datasets where dataset["listed"] == true {
             self.datasets[dataset["code"]?.string ?? ""] = dataset
+        }
+        for dataset in listed {
+            entered[dataset["code"]?.string ?? ""] = dataset["entered"]?.string.flatMap(CalendarDate.init(text:))
         }
         for agency in agencies { names[agency["code"]?.string ?? ""] = agency["name"]?.string }
         for code in rules.flatMap({ $0["unnamed"]?.array ?? [] }) { names[code.string ?? ""] = nil }
@@ -61,6 +69,10 @@ package struct ShownData {
             let code = row["dataset"]?.string ?? ""
             guard let dataset = datasets[code], let time = row["time"]?.string.flatMap(TimestampText.parse) else {
                 unlisted[code, default: 0] += 1
+                continue
+            }
+            if let first = entered[code], LocalDay(at: time).rawValue < first.day {
+                earlier[code, default: 0] += 1
                 continue
             }
             var entry = Entry(

@@ -41,7 +41,8 @@ extension DisclosureCommand.Search {
         }
         var shown = ShownData(
             person: person, datasets: try await list("dataset"), agencies: try await list("agency"),
-            principals: try await list("principal"), rules: try await list("rules"))
+            principals: try await list("principal"), rules: try await list("rules"),
+            listed: try await StewardPort(nodes.access).listed(words: ""))
         var (gaps, undecided): ([LogGap], [String]) = ([], [])
         var archived: ArchivedSearch?
         if let copy, let note = try ExtractionNote(in: copy.path) {
@@ -68,7 +69,13 @@ extension DisclosureCommand.Search {
             StandardStreams.warn("dataset \(code) is not listed; lines that are left out of the answer: \(count)")
             StandardStreams.tell("  kho disclosure search --person \(shell: person.text) --dataset \(code)")
         }
-        if shown.entries.isEmpty, shown.unlisted.isEmpty, gaps.isEmpty { PersonNumber.warnOfNoMatch() }
+        for (code, count) in shown.earlier.sorted(by: { $0.key < $1.key }) {
+            StandardStreams.warn(
+                "an earlier dataset had the code \(code); lines that are left out of the answer: \(count)")
+            StandardStreams.tell("  kho disclosure search --person \(shell: person.text) --dataset \(code)")
+        }
+        let hasLines: Bool = !(shown.entries.isEmpty && shown.unlisted.isEmpty && shown.earlier.isEmpty)
+        if !hasLines, gaps.isEmpty { PersonNumber.warnOfNoMatch() }
         for node in undecided where !gaps.contains(where: { $0.isFinal && $0.node == node }) {
             StandardStreams.note("if \(node) was a storage node, it showed no records: add --was-storage \(node)")
         }
