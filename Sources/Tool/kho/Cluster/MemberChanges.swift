@@ -148,6 +148,8 @@ enum MemberChange {
         StandardStreams.note("keep the audit files of \(member): kho audit no longer lists the acts that it answered")
         StandardStreams.note(
             "keep the disclosure folder of \(member) too: only kho disclosure search --files can still read it")
+        StandardStreams.note(
+            "no later erasure reaches the data directory of \(member): delete it once you have copied those files")
         if lacksMarks {
             StandardStreams.warn("the newest reads of \(member) may have no mark, and kho disclosure report then lacks them")
             StandardStreams.note("to have them counted, start a new node with the disclosure folder of \(member)")
