@@ -45,6 +45,13 @@ import Testing
                     state: "10168ddba57ae3ae1242f7af85a5d86518ae3cda53014457b545c0ca61ca3c7c",
                     answers: "635d85b8f9615023d7cc5a32ab9491ab809c58816af8a731e14fa2c20640ffe1")
             ),
+            (
+                .four,
+                .init(
+                    log: "7d4dae51758587c47b8b1ed6a3402d941914a49bfe6e55a3ab1366f2d8c831be",
+                    state: "9f955182bde84cad42c44b59d339d435070a7d8cc8f3e9eaa65b290ded7b0072",
+                    answers: "635d85b8f9615023d7cc5a32ab9491ab809c58816af8a731e14fa2c20640ffe1")
+            ),
         ]
         for (level, digests) in released {
             let made = try FixedLog.digests(of: FixedLog(count: 10_000, level: level).entries, in: try Fixture().store)
@@ -52,20 +59,31 @@ import Testing
         }
     }
 
-    /// The state is hashed every 250 entries, since later entries drop indexes, end pauses and remove changes.
     @Test func whatLevel3AddedMakesWhatItMade() throws {
-        let entries: [LogEntry] = FixedLogOfLevel3(count: 6_000).entries
+        let made: FixedLog.Digests = try digests(of: FixedLogOfLevel3(count: 6_000).entries.prefix(6_000))
+        #expect(made.log == "fb96380e24703f3dfc9495242655402eea8bd70b5284f7f0af5c81957ec84669")
+        #expect(made.state == "ee4ba5dc330884cd98a4675f1e569de42206cbb79d339a5247ca9556df64935c")
+        #expect(made.answers == "afb8860dd62145c65962219eef8a268ef2a66ea0f4c2fba84594bcb1ce7d25ee")
+    }
+
+    @Test func whatLevel4AddedMakesWhatItMade() throws {
+        let made: FixedLog.Digests = try digests(of: FixedLogOfLevel4(count: 4_000).entries.prefix(4_000))
+        #expect(made.log == "aac6db7379385e79b9f0f375412b49fe76f24c4020b7386969258d714e8c2693")
+        #expect(made.state == "94398670937fd9b568e79723b0d915662cf669ffb8ac3bc219d7e7fea8aa7cb2")
+        #expect(made.answers == "179ce8d1f88eeb50721a4d289a0febc0ab18d2916b13391c7b5d640cfbfaf783")
+    }
+
+    /// The state is hashed every 250 entries, since later entries drop indexes, end pauses and remove changes.
+    private func digests(of entries: ArraySlice<LogEntry>) throws -> FixedLog.Digests {
         let world = try Fixture()
         let log = SHA256(), states = SHA256(), answers = SHA256()
-        for start in stride(from: 0, to: 6_000, by: 250) {
+        for start in stride(from: 0, to: entries.count, by: 250) {
             let made = try FixedLog.digests(of: Array(entries[start..<start + 250]), in: world.store)
             log.update(Array(made.log.utf8))
             states.update(Array(made.state.utf8))
             answers.update(Array(made.answers.utf8))
         }
-        #expect("\(log.finish())" == "fb96380e24703f3dfc9495242655402eea8bd70b5284f7f0af5c81957ec84669")
-        #expect("\(states.finish())" == "ee4ba5dc330884cd98a4675f1e569de42206cbb79d339a5247ca9556df64935c")
-        #expect("\(answers.finish())" == "afb8860dd62145c65962219eef8a268ef2a66ea0f4c2fba84594bcb1ce7d25ee")
+        return .init(log: "\(log.finish())", state: "\(states.finish())", answers: "\(answers.finish())")
     }
 
     // MARK: Raising

@@ -42,6 +42,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// From release 0.5.0 on:
     /// - Every value of the state has a checksum (`checksEverything`).
     /// - Deleted fields and idle sessions leave the state without further writes (`sweepsDeletedData` of Store).
+    /// - An owner can erase a record, and a write can require that none was erased since (`knowsErasures` of Store).
     /// - The state knows where a disclosure log may be incomplete, and which losses were recorded (`knowsLogGaps`).
     /// - A position of WATCH names the history that it is from (`knowsHistories`).
     /// - A replaced index stays in force until its successor is built (`keepsReplacedIndexes`).
