@@ -3,13 +3,13 @@ import SimulatedDisk
 import Testing
 
 @Suite struct ArchiveCrashTests {
-    @Test func theWriterGoesOnAfterAFaultAtAnyCall() throws {
-        let (calls, violations) = try ArchiveRig.run(seed: 1)
-        #expect(calls > 100)
-        #expect(violations.prefix(3) == [])
+    @Test func theWriterGoesOnAfterAFaultAtAnyCall() {
+        let figures: Figures = ArchiveRig.run(seed: 1)
+        #expect(figures.archives > 400)
+        #expect(figures.violations.prefix(3) == [])
     }
 
-    @Test func theRigNoticesMissingSyncs() throws {
-        #expect(try !ArchiveRig.run(seed: 1, lie: .names).violations.isEmpty)
+    @Test func theRigNoticesMissingSyncs() {
+        #expect(!ArchiveRig.run(seed: 1, lie: .names).violations.isEmpty)
     }
 }

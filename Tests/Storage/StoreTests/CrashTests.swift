@@ -18,13 +18,14 @@ import Testing
         let figures = StoreRig(seed: 3, cuts: 1, hasIndexes: true).run(from: 30, stride: 47)
         #expect(figures.violations.isEmpty, "\(figures.violations.prefix(5))")
         #expect(figures.unfinishedIndexes > 0 && figures.withChanges > 0 && figures.withMarks > 0, "\(figures.content)")
+        #expect(figures.atNewestLevel > 0)
     }
 
     @Test func aStopDuringARewriteLeavesOneGenerationAtItsLastCheckpoint() {
         let seed = TestSeed.value % 1_000_000
         let figures = StoreRig(seed: seed, cuts: 1, rewrites: true).run(from: 30 + Int(seed % 19), stride: 19)
         #expect(figures.violations.isEmpty, "\(figures.violations.prefix(5))")
-        #expect(figures.points > 20)
+        #expect(figures.points > 20 && figures.rewritten > 0)
     }
 
     /// The names that a first start makes, the state's own folder among them, are durable before anything in them counts: also those that

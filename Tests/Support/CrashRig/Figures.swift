@@ -14,6 +14,10 @@ package struct Figures: Sendable, CustomStringConvertible {
     package var tornTails = 0
     /// Images of a state with an index that is being built or cleared, with stored changes, and with marks.
     package var unfinishedIndexes = 0, withChanges = 0, withMarks = 0
+    /// Images of a state at the newest level, and after a finished rewrite.
+    package var atNewestLevel: Int = 0, rewritten: Int = 0
+    /// Images of an archive that had every entry.
+    package var archives: Int = 0
     /// Confirmed lines of a disclosure log that were looked for in its images.
     package var confirmedLines = 0
     /// Each in words, with what repeats it.
@@ -31,13 +35,17 @@ package struct Figures: Sendable, CustomStringConvertible {
         all.unfinishedIndexes += share.unfinishedIndexes
         all.withChanges += share.withChanges
         all.withMarks += share.withMarks
+        all.atNewestLevel += share.atNewestLevel
+        all.rewritten += share.rewritten
+        all.archives += share.archives
         all.confirmedLines += share.confirmedLines
         all.violations += share.violations
     }
 
     /// What the images had in them.
     package var content: String {
-        "unfinishedIndexes \(unfinishedIndexes), withChanges \(withChanges), withMarks \(withMarks), confirmedLines \(confirmedLines)"
+        "unfinishedIndexes \(unfinishedIndexes), withChanges \(withChanges), withMarks \(withMarks), confirmedLines \(confirmedLines), "
+            + "atNewestLevel \(atNewestLevel), rewritten \(rewritten), archives \(archives)"
     }
 
     package var description: String {

@@ -128,6 +128,7 @@ struct Options {
         }
         let disclosures = DisclosureRig(seed: seed, cuts: cuts)
         shares.append(Share(name: "disclosures") { disclosures.run() })
+        shares.append(Share(name: "archive") { ArchiveRig.run(seed: seed) })
         shares.append(Share(name: "full disk") {
             var figures = Figures()
             for share in 0..<20 as Range<UInt64> { figures += FullDiskRig(seed: seed &* 20 &+ share).run() }

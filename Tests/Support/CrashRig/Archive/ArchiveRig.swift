@@ -28,25 +28,33 @@ package struct ArchiveRig {
     /// What a transport has seen in the outbox.
     private var sent: [String: [UInt8]] = [:]
 
-    /// Returns the number of calls of an undisturbed life, and the violations.
-    package static func run(seed: UInt64, lie: SimulatedDisk.Lie = .none) throws -> (calls: Int, violations: [String]) {
+    /// Tries each call of an undisturbed life as a point, in four ways.
+    package static func run(seed: UInt64, lie: SimulatedDisk.Lie = .none) -> Figures {
+        var figures: Figures = .init()
         var whole: ArchiveRig = .init(disk: SimulatedDisk(seed: seed))
-        try whole.write()
+        do { try whole.write() } catch {
+            figures.violations.append("archive seed \(seed): a life without a fault failed: \(error)")
+            return figures
+        }
         let ways: [(SimulatedDisk.Fault, Sequel)] = [
             (.kill, .restart), (.kill, .powerCut), (.fail(EIO), .retry), (.fail(ENOSPC), .powerCut),
         ]
-        var violations: [String] = []
         for call in 1...whole.disk.calls {
             for (fault, sequel) in ways {
                 var rig: ArchiveRig = .init(disk: SimulatedDisk(seed: seed &+ UInt64(call)))
                 rig.disk.lie = lie
                 rig.disk.plan(fault, atCall: call)
-                do { try rig.live(sequel) } catch {
-                    violations.append("seed \(seed), call \(call), \(fault), \(sequel): \(error)")
+                figures.points += 1
+                figures.images += 1
+                do {
+                    try rig.live(sequel)
+                    figures.archives += 1
+                } catch {
+                    figures.violations.append("archive seed \(seed), call \(call), \(fault), \(sequel): \(error)")
                 }
             }
         }
-        return (whole.disk.calls, violations)
+        return figures
     }
 
     private init(disk: SimulatedDisk) { self.disk = disk }

@@ -4,7 +4,7 @@ import Records
 import Store
 
 /// What a history with indexes has besides its writes. `StoreLife` makes checkpoints at the entries 20, 45 and 100 and
-/// installs a snapshot of entry 90: each of them has an index that is not built yet.
+/// installs a snapshot of entry 90: each of them has an index that is being built or cleared.
 extension StoreHistory {
     /// More records than one step takes, so that the keys of the writes lie on both sides of a build's cursor.
     func load(_ dataset: DatasetID) throws {
@@ -18,7 +18,7 @@ extension StoreHistory {
         case 2, 52:
             let columns: Document = [turn == 2 ? "name" : "fold(name)"]
             try change(.dataset, ["code": "units", "indexes": [["fields": columns, "unique": columns]]])
-        // The first index is built. Then it is cleared, and the second one built.
+        // The first index is built, then the second. Then the first is cleared.
         case 40, 70, 84:
             let index = try store.withReadView { view throws(StoreError) in try view.nextIndexWork(isLowOnSpace: false)
             }
@@ -61,6 +61,7 @@ extension Figures {
             if try view.nextIndexWork(isLowOnSpace: false) != nil { unfinishedIndexes += 1 }
             if try view.changedDatasets(after: LogIndex(0), rowsMax: 0) != [] { withChanges += 1 }
             if try !view.lastMarks().isEmpty { withMarks += 1 }
+            if view.catalogue.level == .newest { atNewestLevel += 1 }
         }
     }
 }

@@ -19,10 +19,11 @@ final class StoreHistory {
     private var owner = PrincipalID(0)
 
     /// `count` writes behind those that make a dataset. With an even seed it keeps changes, and a day passes with each
-    /// entry, so that they expire.
+    /// entry, so that they expire. Except with every third seed, the level is raised to the newest between the first
+    /// two checkpoints and during the first rewrite. Half of the later deletions are erasures.
     ///
-    /// - Parameter hasIndexes: it keeps changes whatever the seed. Among the writes a unique index is built, replaced by
-    ///   another and cleared, and a disclosure log's marks are taken.
+    /// - Parameter hasIndexes: it keeps changes and raises the level whatever the seed. Among the writes a unique index
+    ///   is built, replaced by another and cleared, and a disclosure log's marks are taken.
     init(seed: UInt64, count: Int, hasIndexes: Bool = false) throws {
         store = try StateStore(directory: folder.path + "/state", cluster: Self.cluster, options: Self.options, disk: RecordingDisk.unrecorded(folder.path))
         var random = SeededRandom(seed: seed)
@@ -48,6 +49,7 @@ final class StoreHistory {
         owner = principal
         if hasIndexes { try load(dataset) }
         for turn in 0..<count {
+            if turn == 18, hasIndexes || seed % 3 != 2 { try apply(.level(.newest, actor: PrincipalID(2))) }
             if hasIndexes { try interleave(turn, dataset) }
             let isDelete = random.next() % 4 == 0
             // Large ones live on pages of their own.
@@ -56,7 +58,8 @@ final class StoreHistory {
             let operation = WriteOperation(
                 kind: isDelete ? .delete : .put, dataset: dataset, key: Array("u\(random.next() % 60)".utf8), condition: .none,
                 fields: isDelete ? [] : [.init(FieldID(1), .string(text))])
-            try write([operation])
+            let erases: Bool = isDelete && turn % 2 == 0 && store.level.knowsErasures
+            try write([erases ? .erasure(of: operation.key, in: dataset) : operation])
         }
     }
 

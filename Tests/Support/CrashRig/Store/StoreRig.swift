@@ -85,6 +85,7 @@ package struct StoreRig: Sendable {
                     return calls
                 }
                 try figures.count(contentOf: store)
+                if shadow.contents("/state/rewritten") != nil { figures.rewritten += 1 }
                 try life.replay(store)
                 if try StoreHistory.digest(store) != life.history.digests[UInt64(life.history.entries.count)] {
                     figures.violations.append("\(name): after the replay from \(store.checkpointed.index) the state is another one")
