@@ -116,10 +116,11 @@ import Testing
         let says = [
             "sim": #"echo "counted: elections 1, $COUNTED"; echo "$(($2 - ${LACKING:-0})) seeds (0 with LMDB), 10 events, 5 reads: 0 violations, 1234 events/s in 1 processes, 3 s""#,
             "search": #"echo "states 100  transitions 200  depth 12  seconds 1  states/s 100""#,
+            "scenario": #"echo '{"scenario":"year","holds":true}' >>"$5""#,
             "crash": """
                 echo "log appends: 4000 kill points, 5000 images, 0 torn tails, 0 refusals, 0 violations"
                 echo "damage appends: 7000 kill points, 7000 images, 0 torn tails, 0 refusals, 0 violations"
-                echo "counted: unfinishedIndexes ${UNFINISHED:-4}, withChanges 3, withMarks 2, confirmedLines 10"
+                echo "counted: unfinishedIndexes ${UNFINISHED:-4}, withChanges 3, withMarks 2, confirmedLines 10, atNewestLevel 5, rewritten 1, archives 6"
                 echo "total: 11000 kill points, 12000 images, 0 torn tails, 0 refusals, 0 violations; seeds 1..<2, 4 cuts a point, 1 s"
                 """,
         ]
@@ -163,7 +164,7 @@ import Testing
     @Test func aCrashRigThatMetNoUnfinishedIndexIsAFinding() throws {
         let folder = try checkout()
         let whole = try run(["Cluster/verify", "--only", "crash"], in: folder.path)
-        #expect(whole.status == 0 && whole.text.contains("  unfinishedIndexes 4, withChanges 3, withMarks 2, confirmedLines 10\n"), "\(whole.text)")
+        #expect(whole.status == 0 && whole.text.contains("  unfinishedIndexes 4, withChanges 3, withMarks 2, confirmedLines 10, atNewestLevel 5, rewritten 1, archives 6\n"), "\(whole.text)")
         #expect(try run(["Cluster/verify", "--only", "crash"], in: folder.path, ["UNFINISHED": "0"]).status == 2)
     }
 
@@ -178,17 +179,31 @@ import Testing
         }
     }
 
-    @Test func theLongFormSimulatesStewardsConsumersAndGroupsAndDemandsThem() throws {
+    @Test func theLongFormSimulatesEachFeatureAndDemandsIt() throws {
         let folder = try checkout()
         let source = try #require(try run(["Cluster/verify", "--table"], in: folder.path).text.firstMatch(of: /source (\S+)/)).1
         let groups = sim(first: 1, jobs: 2, source: String(source), seeds: 97_000).replacing("--jobs", with: "--groups --jobs")
         try folder.write(".build-release/verify/sim.jsonl", groups)
-        // Consumers have done their part, and stewards nothing.
+        // Consumers have done their part, and the other features nothing.
         let ran = try run(["Cluster/verify", "--long", "--only", "sim"], in: folder.path, ["COUNTED": "wholeCopies 1, changedRecords 1, removedKeys 1, gaps 1"])
         let row = rows("sim", ran.text)[0]
-        #expect(ran.status == 2 && row.hasPrefix("sim 7 100600 seeds") && row.hasSuffix("2 found something"), "\(ran.text)")
+        #expect(ran.status == 2 && row.hasPrefix("sim 9 100200 seeds") && row.hasSuffix("5 found something"), "\(ran.text)")
         #expect(row.contains("400 seeds with stewards, 200 with consumers, 97000 with groups"), "\(ran.text)")
-        #expect(asked(folder, "--first") == ["1001", "2001", "2201", "2401", "2601", "3601"])
+        #expect(asked(folder, "--first") == ["1001", "2001", "2201", "2401", "2601", "2801", "3001", "3201"])
+        #expect(row.contains("400 with everything, 200 of them with an archive, 200 with an upgrade"), "\(ran.text)")
+    }
+
+    @Test func theYearNeedsTheLastReleaseAndRunsOnce() throws {
+        let folder = try checkout(), command: [String] = ["Cluster/verify", "--long", "--only", "year"]
+        let lacking = try run(command, in: folder.path)
+        #expect(lacking.status == 1 && lacking.text.contains("the history lacks commit 7d58b86"), "\(lacking.text)")
+        try folder.write("Cluster/Scenarios/Files/year.toml", "")
+        for tool in ["id", "curl"] { try folder.write("bin/" + tool, "#!/bin/sh\necho 0\n", isProgram: true) }
+        for _ in 0..<2 {
+            let ran = try run(command + ["--release", "old"], in: folder.path)
+            #expect(ran.status == 0 && ran.text.contains("1 for a year"), "\(ran.text)")
+        }
+        #expect(asked(folder, "--release") == ["old"])
     }
 
     @Test func machinesHaveSeedsOfTheirOwn() throws {
