@@ -33,12 +33,42 @@ import Wire
         await world.stop()
     }
 
+    @Test func aNumberThatAFilterFoldsIsFoundInAnySpelling() async throws {
+        let world: World = try await World.logged()
+        let near: Asker = try await Asker(world, as: "near", about: "people")
+        for filter in ["FOLD(key) = 'b 12'", "key contains words '12 b'", "fold(key) = 'B-1\u{200B}2'", "key = 'b 12'"] {
+            _ = try await near.count(Selection(filter: filter))
+        }
+        #expect(try ["B-12", "B-1", "B-123", "?"].map { try found($0, in: world) } == [3, 0, 0, 0])
+        await world.stop()
+    }
+
+    /// `near` sees every third house.
+    @Test func aKeyThatAFilterFoldsNamesThePersonOfItsRecord() async throws {
+        let world: World = try await World.logged()
+        let near: Asker = try await Asker(world, as: "near")
+        let terms: [String] = [
+            "fold(key) = 'h000003'", "fold(key) IN ('H000003.', 'h000001', '')", "fold(key) <> 'H000003'",
+            "NOT (name, key) CONTAINS WORDS 'H000003'", "key = 'h000003' AND fold(key) STARTS WITH 'h000003'",
+        ]
+        for term in terms {
+            _ = try await near.count(Selection(filter: term + " AND owner = 'h000006'"))
+            #expect(try world.lines().last?.keys.strings == ["h000003"], "\(term)")
+        }
+        #expect(try found("OWNER-CANARY-3!", in: world) == terms.count)
+        await world.stop()
+    }
+
     /// The `asked` lines that a search for the person finds.
     private func found(_ person: String, in world: World) throws -> Int {
         var query: LogQuery = LogQuery()
         query.person = person
         let matcher: LineMatcher = LineMatcher(query, showsAll: false)
-        return try world.lines().count { $0.event == .asked && matcher.row(of: $0) != nil }
+        return try world.lines().count { line in
+            var bytes: [UInt8] = []
+            line.write(into: &bytes)
+            return line.event == .asked && bytes.withUnsafeBytes(matcher.mayMatch) && matcher.row(of: line) != nil
+        }
     }
 
     @Test func keysThatAreNotPersonalNameTheirPersonsBesideAPersonalField() async throws {
