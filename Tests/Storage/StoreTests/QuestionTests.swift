@@ -175,4 +175,29 @@ import Testing
         #expect(narrowed["sorts"] == true && narrowed["needs"]?.array == [])
         #expect(try explain("secret = 'x'") == explain("nothing = 'x'"))
     }
+
+    @Test func anExplanationRefusesGroupsByValuesOfAPersonalSelection() throws {
+        let world: QuestionWorld = try QuestionWorld(seed: 1, rights: [])
+        let fields: Document = [
+            ["name": "name", "kind": "string", "sensitivity": "personal"],
+            ["name": "job", "kind": "string", "sensitivity": "internal"],
+            ["name": "open", "kind": "bool", "sensitivity": "internal"],
+        ]
+        try world.change(
+            .dataset,
+            ["code": "p", "owner": "a", "class": "sharedOnRequest", "keySensitivity": "personal", "fields": fields])
+        let (principal, dataset) = (try world.fixture.principal("a/sys"), try world.fixture.dataset("p"))
+        let reason: String = "a count that selects by personal data groups only by a bool or a code list"
+        let cases: [(filter: String, group: String, refusal: String?)] = [
+            ("name = 'x'", "job", reason), ("key > 'x'", "job", reason), ("name = 'x'", "open", nil),
+            ("open = true", "job", nil),
+        ]
+        for (filter, group, refusal) in cases {
+            let answer: Document = try world.fixture.store.withReadView { view throws(StoreError) in
+                try view.explainQuestion(
+                    principal: principal, dataset: dataset, filter: filter, order: "", group: group)
+            }
+            #expect(answer["refused"]?.string == refusal, "\(filter) by \(group)")
+        }
+    }
 }
