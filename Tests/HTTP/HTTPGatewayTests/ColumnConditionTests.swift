@@ -75,6 +75,15 @@ import Testing
         #expect(try [8, 9].map { try failure("?q=a", "&ne.int64=", $0) } == [nil, .tooMany])
     }
 
+    @Test func aSearchForABeginningNeedsAWordUnlessItIsOfTheKey() throws {
+        #expect(try choice("?q=-&in=string")?.failure == .wordCount)
+        #expect(try choice("?q=-", hasQuestions: false)?.failure == .wordCount)
+        for query in ["?q=-&in=ma", "?q=-a&in=string", "?q=&in=string"] {
+            let chosen: RecordChoice = try #require(try choice(query))
+            #expect(chosen.failure == nil)
+        }
+    }
+
     @Test func theSearchNamesItsColumnsIfItLeavesSomeOut() throws {
         let chosen: RecordChoice = try #require(try choice("?q=a&in="))
         #expect(chosen.selection.filter == "(string, t1, t2, t3, t4, t5, t6, ma) CONTAINS WORDS 'a'")
