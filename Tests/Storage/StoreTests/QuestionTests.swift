@@ -173,6 +173,8 @@ import Testing
         let narrowed = try explain("name = 'n4'", order: "key DESC")
         #expect(narrowed["indexes"]?.array?.map { $0["permitted"]?.bool } == [false, true, false])
         #expect(narrowed["sorts"] == true && narrowed["needs"]?.array == [])
+        #expect(try explain("", order: "secret")["refused"]?.string?.hasPrefix("the order names") == true)
+        #expect(try explain("", order: "secret") == explain("", order: "nothing"))
         #expect(try explain("secret = 'x'") == explain("nothing = 'x'"))
     }
 

@@ -34,6 +34,20 @@ import Testing
         #expect(CommandError(.brokenAnswer("x")).status == .bug)
     }
 
+    @Test func aRefusedOrderDoesNotBlameTheFilter() {
+        let reason: String = "only a string can be folded"
+        #expect(CommandError(WireError(.invalidCondition, detail: reason)).headline.description == reason)
+        let ofFilter: CommandError = CommandError(WireError(.invalidCondition, position: 0, detail: reason))
+        #expect(ofFilter.headline.description == "the filter is not a valid condition")
+    }
+
+    @Test func anUnwritableDisclosureLogDoesNotBlameTheCluster() {
+        let reason: String = "the node cannot write its disclosure log, and shows no personal data until it can"
+        let error: CommandError = CommandError(WireError(.unavailable, detail: reason))
+        #expect(error.headline.description == reason && error.details.isEmpty && error.status == .unreachable)
+        #expect(error.remedy?.description == "kho cluster health")
+    }
+
     /// The tool's own numbers are none of a node's.
     @Test func numbersAreNotSharedWithTheNodes() {
         for error in [
