@@ -163,4 +163,18 @@ import Testing
         #expect(next.chargedAtOpening == expected && next.numbers == log.numbers)
         next.stop()
     }
+
+    @Test(arguments: [1, 200]) func anAskedLineWithKeysIsReadBackAsOneCharge(_ keys: Int) throws {
+        let rig = LogRig(disk), log = rig.open()
+        var asked: DisclosureLine = LogRig.read((0..<keys).map { String(repeating: "k", count: 500) + "\($0)" })
+        asked.event = .asked
+        var bytes: [UInt8] = []
+        asked.write(into: &bytes)
+        #expect(bytes.split(separator: 0x0A).map { DisclosureLine(parsing: Array($0))?.charge } == [1])
+        #expect(try log.answer { log.append([asked], done: $0) })
+        log.stop()
+        let next: DisclosureLog = rig.open()
+        #expect(next.chargedAtOpening.map(\.records) == [1])
+        next.stop()
+    }
 }
