@@ -82,6 +82,7 @@ import Testing
             .list(["NULL"]), .list(["-"]), .list(["=\"1\""]), .list(["{\"withheld\":true}"]), .list(["a\"b", "c\nd"]),
             .string("'=1+2"), .string("''-1"), .string("'007"), .string("'"), .string("'a"), .string("+84, 24"),
             .string("@a"), .list(["-a", "b"]), .list(["'007"]), .list(["'=a", "b"]), .list(["{a}"]), .list(["a\nb"]),
+            .bytes([0x00, 0x12]), .bytes([0x12, 0xE5]), .bytes([0xAA, 0xAA]),
         ] as [Value])
     func aValueAloneComesBack(_ value: Value) throws {
         let field = FieldDefinition(
