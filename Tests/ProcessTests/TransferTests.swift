@@ -139,4 +139,32 @@ extension ProcessTests {
         #expect(back.status == 65)
         #expect(back.output.contains("\"rejected\": \(other)"), "\(back.output)")
     }
+
+    /// The daily limit interrupts the export after two records.
+    @Test func anExportIsResumedOnlyWithTheRightsThatItBeganWith() async throws {
+        let world: World = try await World.ready()
+        let code: String = try await freshHouseholds(world)
+        let (file, out): (String, String) = (world.folder + "/five.csv", world.folder + "/resumed.csv")
+        let csv: [UInt8] = BusinessHouseholds(count: 5).csv()
+        try Files.write(csv, to: file)
+        _ = try await world.succeed(["import", code, "-f", file], as: DemoCatalogue.publisher.identity)
+        func export(_ flags: [String], where condition: String, limit: Int64) async throws -> CommandResult {
+            try await world.apply(
+                "agreement",
+                [
+                    "code": .string(code), "dataset": .string(code), "consumer": .string(DemoCatalogue.tax.path),
+                    "actions": ["scan"], "fields": "*", "purpose": "test", "where": .string(condition),
+                    "recordsADay": .int(limit),
+                ])
+            return try await world.run(["export", code, "-f", out] + flags, as: DemoCatalogue.tax.identity)
+        }
+        let first: CommandResult = try await export([], where: "name <> 'x'", limit: 2)
+        try #require(first.errors.contains("--resume"), "\(first.errors)")
+        let narrowed: CommandResult = try await export(["--resume"], where: "name = 'x'", limit: 5)
+        #expect(narrowed.status == 65 && narrowed.errors.contains("your rights"), "\(narrowed.errors)")
+        #expect(!Files.exists(out))
+        let resumed: CommandResult = try await export(["--resume"], where: "name <> 'x'", limit: 5)
+        #expect(resumed.status == 0, "\(resumed.errors)")
+        #expect(try Files.bytes(out) == csv)
+    }
 }
