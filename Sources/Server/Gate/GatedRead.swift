@@ -53,7 +53,7 @@ package struct GatedRead {
     func logQuery(_ paging: Paging, _ query: Query, in read: LoggedRead, _ view: borrowing ReadView) throws(ReadRefusal)
     {
         let subject: QuerySubject?
-        do throws(StoreError) { subject = try QuerySubject(of: paging.selection, query.keys, in: read, view) } catch {
+        do throws(StoreError) { subject = try QuerySubject(of: paging.selection, query, in: read, view) } catch {
             throw .store(error)
         }
         let fields: FieldMask = query.fields.intersection(read.personal.fields)

@@ -12,8 +12,9 @@ struct QuerySubject {
 
     /// Nil if the request singles nobody out.
     init?(
-        of selection: Selection, _ terms: KeyTerms?, in read: LoggedRead, _ view: borrowing ReadView
+        of selection: Selection, _ query: Query, in read: LoggedRead, _ view: borrowing ReadView
     ) throws(StoreError) {
+        let terms: KeyTerms? = query.keys
         guard selection.hasKeys || terms != nil else { return nil }
         var bounds: Selection = selection
         if let terms { (bounds.from, bounds.to) = terms.narrowing(from: selection.from, to: selection.to) }
@@ -21,6 +22,9 @@ struct QuerySubject {
         let bounded: [String] = keys
         for key in terms?.named ?? [] where !bounded.contains(where: { $0.utf8.elementsEqual(key) }) {
             try add(named: key, read, view)
+        }
+        if terms != nil, let filter = query.filter, let folded = FoldedKeys(filter, text: selection.filter) {
+            try add(folded, read, view)
         }
         if keys.isEmpty { return nil }
     }
@@ -57,6 +61,15 @@ struct QuerySubject {
         persons.append(person ?? nil)
     }
 
+    /// Adds only the keys of visible records, since most spellings are nobody's.
+    private mutating func add(_ folded: FoldedKeys, _ read: LoggedRead, _ view: borrowing ReadView) throws(StoreError) {
+        let known: Set<[UInt8]> = Set(keys.map { Array($0.utf8) })
+        for key in folded.spellings where !known.contains(key) {
+            let fits: Bool? = try view.get(key, through: read.plan, for: read.action) { $0.fulfils(folded.condition) }
+            if fits == true { try add(named: key, read, view) }
+        }
+    }
+
     private static func person(of record: borrowing MaskedRecord) -> String? {
         var number: String?
         record.withPersonForLog { number = $0.map { String(decoding: $0, as: UTF8.self) } }
@@ -67,6 +80,8 @@ struct QuerySubject {
 extension Limits {
     /// Records, hidden ones included, that are read to find a query's subject: about a millisecond of an event loop.
     static let subjectRecords: Int = 10_000
-    /// Keys within the bounds in an `asked` line, so that it stays one line and is charged once.
+    /// Keys within the bounds in an `asked` line. All are of one person.
     static let subjectKeys: Int = 4
+    /// Keys that are looked up for a filter that folds the key: as many as a filter can name by `IN`.
+    static let subjectSpellings: Int = Limits.conditionTextBytes / 4
 }

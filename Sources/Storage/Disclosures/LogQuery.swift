@@ -50,7 +50,10 @@ struct LineMatcher {
     /// The spellings of each: as typed, and in NFC.
     private let persons: [[UInt8]]
     private let keys: [[UInt8]]
-    /// A line that is found contains one pattern of each group.
+    /// The folded words of each.
+    private let personWords: Set<String>
+    private let keyWords: Set<String>
+    /// A line that is found contains one pattern of each group, unless its filter folds.
     private let groups: [[BytePattern]]
 
     /// - Parameter showsAll: false hides every key, number and filter value but those of the query.
@@ -62,6 +65,8 @@ struct LineMatcher {
         }
         (self.query, self.showsAll) = (query, showsAll)
         (persons, keys) = (spellings(query.person.map(LogQuery.bare)), spellings(query.key.map(LogQuery.bare)))
+        personWords = Set(SearchWords.split(query.person ?? ""))
+        keyWords = Set(SearchWords.split(query.key ?? ""))
         let codes = [query.id.map { Hex.encode($0) }, query.agreement, query.consumer, query.dataset]
         groups = ([persons, keys] + codes.map(spellings)).filter { !$0.isEmpty }.map { group in
             group.map { text in
@@ -75,6 +80,24 @@ struct LineMatcher {
     /// False if the line cannot be one that is found. Much cheaper than parsing it.
     func mayMatch(_ bytes: UnsafeRawBufferPointer) -> Bool {
         groups.allSatisfy { group in group.contains { $0.occurs(in: bytes) } }
+            || !(personWords.isEmpty && keyWords.isEmpty) && Self.isAsked(bytes) && Self.mayFold(bytes)
+    }
+
+    private static let askedEvent: BytePattern = BytePattern(Array(#""event":"asked"#.utf8))
+
+    /// Only the time and the node's name come before the event.
+    private static func isAsked(_ line: UnsafeRawBufferPointer) -> Bool {
+        askedEvent.occurs(in: UnsafeRawBufferPointer(rebasing: line.prefix(Limits.nameBytes + 64)))
+    }
+
+    /// Whether the text has `fold` or `word`, in either case.
+    private static func mayFold(_ text: some Sequence<UInt8>) -> Bool {
+        let (fold, word): (UInt32, UInt32) = (0x666F_6C64, 0x776F_7264)
+        var last: UInt32 = 0
+        return text.contains { byte in
+            last = last << 8 | UInt32(byte | 0x20)
+            return last == fold || last == word
+        }
     }
 
     /// What is shown of the line; nil if it is not found.
@@ -88,10 +111,12 @@ struct LineMatcher {
         // The keys of a dataset that names no person may be people's numbers all the same.
         let numbers = linePersons.isEmpty ? lineKeys : linePersons
         positions.removeAll { !Self.has(persons, numbers, at: $0) || !Self.has(keys, lineKeys, at: $0) }
-        func isNamed(_ spellings: [[UInt8]]) -> Bool {
-            spellings.isEmpty || line.event == .asked && Self.names(spellings, in: line.selection)
+        func isNamed(_ spellings: [[UInt8]], _ words: Set<String>) -> Bool {
+            guard !spellings.isEmpty else { return true }
+            return line.event == .asked
+                && (Self.names(spellings, in: line.selection) || Self.names(folded: words, in: line.selection))
         }
-        guard !positions.isEmpty || [persons, keys].allSatisfy(isNamed) else { return nil }
+        guard !positions.isEmpty || isNamed(persons, personWords) && isNamed(keys, keyWords) else { return nil }
         func shown(_ texts: [String?], isAsked: Bool) -> Document {
             guard showsAll || isAsked else { return .null }
             return .array(positions.filter { $0 < texts.count }.map { texts[$0].map(Document.string) ?? .null })
@@ -129,6 +154,15 @@ struct LineMatcher {
                         && (end == value.count || !isOfWord(value[end]))
                 }
             }
+        }
+    }
+
+    /// Whether a filter that folds has all of the words in one literal.
+    private static func names(folded words: Set<String>, in selection: [DisclosureLine.Criterion]) -> Bool {
+        guard !words.isEmpty, let filter = selection.first(where: { $0.name == "filter" })?.value.utf8, mayFold(filter)
+        else { return false }
+        return filter.split(separator: UInt8(ascii: "'")).contains {
+            words.isSubset(of: SearchWords.split(String(decoding: $0, as: UTF8.self)))
         }
     }
 
