@@ -43,6 +43,11 @@ extension ReadView {
         if let order = query.order, !SortColumn(order, what.schema).kind.hasOrder {
             return document(refused: "bytes and lists have no order")
         }
+        if query.groupsByValues, let personal = found.personal,
+            personal.hasKeys && query.keys != nil || !query.fields.intersection(personal.fields).isEmpty
+        {
+            return document(refused: "a count that selects by personal data groups only by a bool or a code list")
+        }
         let planner = IndexPlanner(query, through: found, schema: what.schema)
         let selector: IndexPlanner = IndexPlanner(query.unordered, through: found, schema: what.schema)
         let sorts: Bool = try search(query, through: found).lacksIndex
