@@ -88,6 +88,8 @@ struct RecordChoice: Equatable, Sendable {
         else { return nil }
         if !draft.column.isEmpty, !add(draft, typedIn: language, dataset) { return nil }
         if failure == nil { draft = Draft() }
+        // Punctuation alone folds to nothing, with which every text begins.
+        if case .beginning = searched, !text.isEmpty, Fold.text(text).isEmpty { failure = .wordCount }
         if case .words(let columns) = searched, !text.isEmpty {
             let others: Int = conditions.count(where: { $0.comparison.takesWords })
             if columns.count + others > Limits.filterWordColumns { failure = .tooManyWordColumns }
