@@ -61,8 +61,10 @@ extension CommandError {
     /// A node's error. The texts are the table's; path and detail come on the administration port only.
     package init(_ error: WireError, target: Message? = nil) {
         let detail = Message.relayed(error.detail), located: Message = error.path.isEmpty ? detail : "\(error.path): \(detail)"
+        // The table's text would blame the filter for an order or a group, which have no position, or the cluster for a disk.
+        let isMisnamed: Bool = error.code == .invalidCondition && error.position == nil || error.cause == .disclosureLogUnwritable
         // What is wrong says more than that something is.
-        let isDetailed = [.refused, .invalidRequest, .notFound, .unauthenticated].contains(error.code) && !error.detail.isEmpty
+        let isDetailed = (isMisnamed || [.refused, .invalidRequest, .notFound, .unauthenticated].contains(error.code)) && !error.detail.isEmpty
         self.init(error.number, isDetailed ? located : .relayed(error.english), remedy: Self.remedy(error), status: Self.status(of: error))
         object = target
         if error.code == .unknownOpcode { message = "an administration port was given as a client port, or the reverse" }
@@ -99,6 +101,7 @@ extension CommandError {
     private static func remedy(_ error: WireError) -> Message? {
         switch error.code {
         case _ where error.cause == .certificateRevoked: "copy the newer certificate and its key over the files that kho context show names"
+        case _ where error.cause == .disclosureLogUnwritable: "kho cluster health"
         case .unknownOpcode?: otherPort
         case .internal? where ServiceAdvice.current.logs != nil: ServiceAdvice.current.logs
         case .unauthenticated? where !error.detail.isEmpty: asAdministrator
