@@ -36,10 +36,10 @@ extension FileMarks {
     private static func charge(_ line: UnsafeRawBufferPointer) -> (right: [UInt8], charge: UInt64)? {
         guard let right = end(of: #","right":["#, in: line) else { return nil }
         let codes = [UInt8](line[right...].prefix { $0 != UInt8(ascii: "]") })
-        guard var at = end(of: #","keys":["#, in: line) ?? end(of: #","notFound":["#, in: line) else {
+        guard end(of: #","event":"read""#, in: line) != nil else {
             return end(of: #","event":"asked""#, in: line) == nil ? nil : (codes, 1)
         }
-        guard end(of: #","event":"read""#, in: line) != nil else { return nil }
+        guard var at = end(of: #","keys":["#, in: line) ?? end(of: #","notFound":["#, in: line) else { return nil }
         var quotes: UInt64 = 0
         while at < line.count, quotes % 2 == 1 || line[at] != UInt8(ascii: "]") {
             if line[at] == quote { quotes += 1 }

@@ -20,6 +20,7 @@ struct LineRenderer {
     init(node: String) { self.node = node }
 
     /// Appends the line, or several that differ only in their keys if one would exceed `Limits.disclosureLineBytes`.
+    /// An `asked` line stays whole, since each part would be read back as a charge. Its filter bounds its keys.
     mutating func write(_ line: LineBatch.Line, of batch: LineBatch, at time: Int64, into out: inout [UInt8]) {
         if time != self.time { renderOpening(at: time) }
         var rest: Lists = (line.keys, line.persons)
@@ -36,7 +37,7 @@ struct LineRenderer {
             out += line.head.members
             out += batch.details[line.details.start..<line.details.end]
             let capacity: Int = Limits.disclosureLineBytes - (out.count - start) - Self.listsBytes
-            takeElements(from: &rest, in: batch.texts, bytesMax: capacity)
+            takeElements(from: &rest, in: batch.texts, bytesMax: line.head.event == .asked ? .max : capacity)
             Self.appendList(line.head.isNotFound ? #","notFound":["# : #","keys":["#, keys, to: &out)
             Self.appendList(#","persons":["#, persons, to: &out)
             out.append(json: "}\n")

@@ -11,7 +11,7 @@ extension DisclosureLine {
         var next = 0
         var (keyTexts, personTexts): ([UInt8], [UInt8]) = ([], [])
         let count = max(keys.count, persons.count)
-        let capacity = Limits.disclosureLineBytes - head.count - Self.listsBytes
+        let capacity = event == .asked ? Int.max : Limits.disclosureLineBytes - head.count - Self.listsBytes
         repeat {
             keyTexts.removeAll(keepingCapacity: true)
             personTexts.removeAll(keepingCapacity: true)
