@@ -34,6 +34,8 @@ package struct ExportFile: ~Copyable {
     private var bytes: Int
     /// The last record's key; nil before the first.
     package private(set) var lastKey: [UInt8]?
+    /// The page token after the last whole batch, which holds only while the rights stay; empty for none.
+    package private(set) var token: [UInt8]
     /// Records in the file, those of earlier runs included.
     package private(set) var records: Int
     private var savedAt = MonotonicTime.now()
@@ -49,12 +51,13 @@ package struct ExportFile: ~Copyable {
 
     static func statePath(for path: String) -> String { path + ".kho-export" }
 
-    private init(_ file: OutputFile?, _ query: Query?, bytes: Int = 0, records: Int = 0, lastKey: [UInt8]? = nil) {
+    private init(_ file: OutputFile?, _ query: Query?, bytes: Int = 0, records: Int = 0, lastKey: [UInt8]? = nil, token: [UInt8] = []) {
         self.file = file
         self.query = query
         self.bytes = bytes
         self.records = records
         self.lastKey = lastKey
+        self.token = token
     }
 
     /// - Parameters:
@@ -71,10 +74,10 @@ package struct ExportFile: ~Copyable {
         }
         let state = try state(path, query)
         guard let key = Hex.decode(state["last_key"]?.string ?? ""), let length = state["bytes"]?.int, let count = state["records"]?.int, length >= 0,
-            count >= 0
+            count >= 0, let token = Hex.decode(state["token"]?.string ?? "")
         else { throw .badData("\(statePath(for: path)) is not the progress file of an export", remedy: "repeat the command without --resume") }
         let file = try OutputFile(resuming: path, at: Int(length), inPlace: state["schema"]?.string == inPlaceSchema)
-        return ExportFile(file, query, bytes: Int(length), records: Int(count), lastKey: key)
+        return ExportFile(file, query, bytes: Int(length), records: Int(count), lastKey: key, token: token)
     }
 
     /// Whether a state was saved, from which `--resume` continues.
@@ -118,7 +121,13 @@ package struct ExportFile: ~Copyable {
     package mutating func wrote(key: [UInt8], count: Int = 1) throws(CommandError) {
         lastKey = key
         records += count
-        if try flushMany(), MonotonicTime.now() > savedAt.adding(milliseconds: Self.saveMilliseconds) { try save() }
+        try flushMany()
+    }
+
+    /// A batch is written, and the scan goes on by this token. Saves the state about once a second.
+    package mutating func endBatch(token: [UInt8]) throws(CommandError) {
+        if !token.isEmpty { self.token = token }
+        if query != nil, MonotonicTime.now() > savedAt.adding(milliseconds: Self.saveMilliseconds) { try save() }
     }
 
     /// Writes what is pending if it is much; whether it was.
@@ -152,6 +161,7 @@ package struct ExportFile: ~Copyable {
             "schema": .string(file.way == .inPlace ? Self.inPlaceSchema : Self.schema),
             "dataset": .string(query.dataset), "format": .string(query.format), "where": .string(query.filter),
             "fields": .string(query.fields), "last_key": .string(Hex.encode(lastKey)), "bytes": .int(Int64(bytes)), "records": .int(Int64(records)),
+            "token": .string(Hex.encode(token)),
         ]
         // An export does not depend on its state, whose folder may not be writable.
         let text = Array((JSONWriter.indented(document) + "\n").utf8)

@@ -81,7 +81,8 @@ struct ExportCommand: AsyncParsableCommand {
             filter: filter, fields: chosen.map(\.name).joined(separator: ","))
         var output = try ExportFile.open(file, format == .xlsx ? nil : query, resuming: resume)
         let last = output.lastKey
-        let selection = Selection(from: last ?? [], filter: filter)
+        // By its token an export goes on only with the same rights. The state of release 0.4.0 has none.
+        let selection = Selection(from: output.token.isEmpty ? last ?? [] : [], filter: filter)
         let old = output.records
         var progress = Progress(ProgressState(title: "export", total: total, unit: "records"), on: Terminal.current())
         let begun = MonotonicTime.now()
@@ -90,11 +91,12 @@ struct ExportCommand: AsyncParsableCommand {
             let scan = client.scan(
                 dataset.id, selection, batchRecords: UInt16(Limits.scanBatchRecords), readOptions(ids))
             // What is resumed was counted when it began.
-            var batches = scan.asDownload(last == nil).steadyBatches().makeAsyncIterator()
+            var batches = scan.asDownload(last == nil).steadyBatches(behind: output.token).makeAsyncIterator()
             if last == nil { try Self.write { () throws(RecordWriterError) in try writer.begin(into: &output.pending) } }
             while let batch = try await Self.next(&batches) {
-                // A range begins with its first key.
-                try output.write(batch.dropFirst(batch.first?.key == last ? 1 : 0), by: &writer)
+                // The file may have the first records already.
+                try output.write(batch.drop { last?.lexicographicallyPrecedes($0.key) == false }, by: &writer)
+                try output.endBatch(token: selection.from.isEmpty ? batches.token : [])
                 progress.update(output.records - old)
             }
             while try Self.write({ () throws(RecordWriterError) in try writer.end(into: &output.pending) }) { try output.flushMany() }
