@@ -1,5 +1,4 @@
 import Core
-import Localization
 import Records
 
 /// An open dataset with what its pages can offer: which fields are searched, filtered and sorted.
@@ -85,17 +84,6 @@ extension ValueKind {
 }
 
 extension PublishedDataset {
-    /// The fields that say what a record is called, in the order of preference: English falls back on Vietnamese.
-    func nameFields(in language: Language) -> [FieldID] {
-        guard let first = schema.fields.nameField(inEnglish: language == .english)?.id else { return [] }
-        return [first] + [schema.fields.nameField()?.id].compactMap { $0 }.filter { $0 != first }
-    }
-
-    /// The record's name; nil if the record has no name.
-    func name(of record: Record, in language: Language) -> String? {
-        nameFields(in: language).map { Readable.value(record[$0], in: language) }.first { !$0.isEmpty }?.cell
-    }
-
     var shownKeyTitle: String { keyTitle ?? keyName }
 }
 

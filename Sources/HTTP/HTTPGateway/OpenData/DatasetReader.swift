@@ -203,3 +203,24 @@ struct DatasetReader {
         return names
     }
 }
+
+extension RecordChoice {
+    var selection: Selection {
+        var query = PageQuery()
+        (query.condition, query.prefix, query.after) = (condition, searched == .keyPrefix ? text : "", after)
+        return query.selection
+    }
+}
+
+extension PublishedDataset {
+    /// The fields that say what a record is called, in the order of preference: English falls back on Vietnamese.
+    func nameFields(in language: Language) -> [FieldID] {
+        guard let first = schema.fields.nameField(inEnglish: language == .english)?.id else { return [] }
+        return [first] + [schema.fields.nameField()?.id].compactMap { $0 }.filter { $0 != first }
+    }
+
+    /// The record's name; nil if the record has no name.
+    func name(of record: Record, in language: Language) -> String? {
+        nameFields(in: language).map { Readable.value(record[$0], in: language) }.first { !$0.isEmpty }?.cell
+    }
+}

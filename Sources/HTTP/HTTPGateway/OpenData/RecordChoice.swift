@@ -1,5 +1,4 @@
 import Core
-import KhoClient
 import Localization
 import Records
 
@@ -214,16 +213,11 @@ struct RecordChoice: Equatable, Sendable {
 
     // MARK: For the node
 
-    var selection: Selection {
-        var query = PageQuery()
-        (query.condition, query.prefix, query.after) = (condition, searched == .keyPrefix ? text : "", after)
-        return query.selection
-    }
-
     /// The order as SCAN takes it; empty: by key.
     var order: String { sort.map { $0.column + ($0.isDescending ? " DESC" : "") } ?? "" }
 
-    private var condition: String {
+    /// The filter as SCAN takes it.
+    var condition: String {
         var terms: [String] = filters.map(\.term) + conditions.map(\.filter)
         switch searched {
         case .words(let columns) where !text.isEmpty:
