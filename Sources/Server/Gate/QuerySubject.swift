@@ -82,6 +82,7 @@ extension Limits {
     static let subjectRecords: Int = 10_000
     /// Keys within the bounds in an `asked` line. All are of one person.
     static let subjectKeys: Int = 4
-    /// Keys that are looked up for a filter that folds the key: as many as a filter can name by `IN`.
-    static let subjectSpellings: Int = Limits.conditionTextBytes / 4
+    /// Keys that are looked up for a filter that folds the key. With the 2,048 that a filter can name, and persons'
+    /// numbers of 3 KB when escaped, a line stays below the 8 MiB that the archive reads.
+    static let subjectSpellings: Int = 512
 }

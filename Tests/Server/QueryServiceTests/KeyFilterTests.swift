@@ -56,6 +56,12 @@ import Wire
             #expect(try world.lines().last?.keys.strings == ["h000003"], "\(term)")
         }
         #expect(try found("OWNER-CANARY-3!", in: world) == terms.count)
+        // Each of these literals has four spellings.
+        for (before, keys) in [(120, ["h000003"]), (128, [])] {
+            let others: String = (0..<before).map { "'Ab-\($0)'," }.joined()
+            _ = try await near.count(Selection(filter: "fold(key) IN (\(others)'h000003') AND owner = 'x'"))
+            #expect(try world.lines().last?.keys.strings == keys)
+        }
         await world.stop()
     }
 
