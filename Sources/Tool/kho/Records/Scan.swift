@@ -76,7 +76,7 @@ struct ScanCommand: AsyncParsableCommand {
         }
         error.details = ["a new index serves only when it is built"]
         if !reason.isEmpty { error.details.insert(.relayed(reason), at: 0) }
-        if !orders.isEmpty { error.details.append("orders that need no filter: \(orders.joined(separator: ", "))") }
+        if !orders.isEmpty { error.details.append("orders that an index serves: \(orders.joined(separator: ", "))") }
         error.remedy =
             filter.isEmpty
             ? "kho index explain \(dataset.code) --as \(system) --order \(shell: order)"
