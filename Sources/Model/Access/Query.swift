@@ -117,7 +117,8 @@ package struct Query: Sendable {
         let (name, isFolded) = Column.parts(of: String(decoding: Array(words.joined(separator: [0x20])), as: UTF8.self))
         guard let field = plan.schema.field(named: name) else {
             guard KeyColumn.resolve(name, keyName: plan.keyName, beside: plan.withoutPauses.schema) != nil else {
-                throw Failure(message: "the order names a field that the dataset lacks, or that the caller does not see")
+                throw Failure(
+                    message: "the order names a field that the dataset lacks, or that the caller does not see")
             }
             guard !isFolded else { throw Failure(message: "an order cannot fold the key") }
             return isDescending ? Order(column: Column(KeyColumn.id), isDescending: true) : nil

@@ -36,7 +36,8 @@ import Wire
     @Test func aNumberThatAFilterFoldsIsFoundInAnySpelling() async throws {
         let world: World = try await World.logged()
         let near: Asker = try await Asker(world, as: "near", about: "people")
-        for filter in ["FOLD(key) = 'b 12'", "key contains words '12 b'", "fold(key) = 'B-1\u{200B}2'", "key = 'b 12'"] {
+        for filter in ["FOLD(key) = 'b 12'", "key contains words '12 b'", "fold(key) = 'B-1\u{200B}2'", "key = 'b 12'"]
+        {
             _ = try await near.count(Selection(filter: filter))
         }
         #expect(try ["B-12", "B-1", "B-123", "?"].map { try found($0, in: world) } == [3, 0, 0, 0])
