@@ -143,9 +143,11 @@ extension ProcessTests {
     /// The daily limit interrupts the export after two records.
     @Test func anExportIsResumedOnlyWithTheRightsThatItBeganWith() async throws {
         let world: World = try await World.ready()
-        let code: String = try await freshHouseholds(world)
+        let code: String = "resumed", owner: String = String(DemoCatalogue.publisher.path.prefix { $0 != "/" })
+        let field: Document = ["name": "name", "kind": "string", "sensitivity": "personal"]
+        try await world.apply("dataset", ["code": .string(code), "owner": .string(owner), "class": "sharedOnRequest", "fields": [field]])
         let (file, out): (String, String) = (world.folder + "/five.csv", world.folder + "/resumed.csv")
-        let csv: [UInt8] = BusinessHouseholds(count: 5).csv()
+        let csv: [UInt8] = Array("key,name\r\nk1,An\r\nk2,Ba\r\nk3,Chi\r\nk4,Dung\r\nk5,Em\r\n".utf8)
         try Files.write(csv, to: file)
         _ = try await world.succeed(["import", code, "-f", file], as: DemoCatalogue.publisher.identity)
         func export(_ flags: [String], where condition: String, limit: Int64) async throws -> CommandResult {
