@@ -16,6 +16,10 @@ class FarStore:
 
     def __init__(self, folder: Path) -> None:
         self.folder = folder
+        installed = subprocess.run([ROOT / "Tests/Support/install-s3"], stdout=subprocess.PIPE, text=True)
+        if installed.returncode != 0:
+            raise Failure("rclone or SeaweedFS cannot be installed")
+        self.weed = installed.stdout.strip()
         self.ports = {
             f"{s}.{p}": next(PORTS) for s in ("master", "volume", "filer", "s3") for p in ("port", "port.grpc")
         }
@@ -29,8 +33,9 @@ class FarStore:
 
     def start(self) -> None:
         self.folder.mkdir(exist_ok=True)
-        command = ["weed", "server", "-s3", "-dir=.", "-ip=127.0.0.1", "-ip.bind=127.0.0.1", "-master.telemetry=false"]
+        command = [self.weed, "server", "-s3", "-dir=.", "-ip=127.0.0.1", "-ip.bind=127.0.0.1"]
         command += [
+            "-master.telemetry=false",
             "-s3.port.iceberg=0",
             "-volume.max=32",
             "-master.volumeSizeLimitMB=1024",

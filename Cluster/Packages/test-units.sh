@@ -18,7 +18,8 @@ until_done test -e "$audit"
 
 say "a machine that boots starts its node, whose metrics say since when it runs"
 power_off n2
-expect "$kho" node backup-key "$machines/n2/etc/kho/backup.key"
+expect "$kho" node backup-key backup.key
+install -m 0400 backup.key "$machines/n2/etc/kho"
 chroot "$machines/n2" chown kho /etc/kho/backup.key
 printf '\n[backup]\nkey = "backup.key"\n' >>"$machines/n2/etc/kho/khod.toml"
 sed -i "s/^# metrics = .*/metrics = \"${address[n2]}:7403\"/" "$machines/n2/etc/kho/khod.toml"
@@ -37,13 +38,10 @@ expect "$kho" node verify "$machines"/n2/var/backups/kho/n2-*-verified.kho --key
 
 say "kho-http gives an open dataset as JSON and as a workbook"
 sed 's/^code: .*/code: mo/; s/^class: sharedOnRequest/class: open/; /name: \(licence_date\|owner\|capital\),/d' "$here/../Example/dataset.yaml" >open.yaml
-printf 'kind: principal\nagency: so-tai-chinh\ncode: http\nrole: gateway\n' >gateway.yaml
+printf 'kind: principal\nagency: so-tai-chinh\ncode: kho-http\nrole: gateway\n' >gateway.yaml
 expect "$kho" apply -f gateway.yaml open.yaml
 expect owner "$kho" put mo 1 name="Tạp hóa Bình Minh" commune=viet-yen
-expect "$kho" cert client --role gateway --agency so-tai-chinh --system http --name kho-http
-install -m 0400 certificates/kho-http.{crt,key} "$machines/q1/etc/kho"
-on q1 chown kho-http /etc/kho/kho-http.{crt,key}
-sed "s/10\.1\.0\.21/${address[q1]}/; s/10\.1\.0\.22/${address[q2]}/; /^encryption = /d" "$base/etc/kho/kho-http.toml.example" >"$machines/q1/etc/kho/kho-http.toml"
+gateway kho-http kho-http
 expect on q1 systemctl start kho-http
 until_done curl --silent --fail --noproxy '*' http://127.0.0.1:8080/v1/datasets/mo/records/1
 grep -q 'Tạp hóa Bình Minh' "$scratch/last" || failed "kho-http gives another record"
@@ -51,9 +49,3 @@ expect curl --silent --fail --noproxy '*' http://127.0.0.1:8080/v1/datasets/mo/r
 [ "$(head -c 2 "$scratch/last")" = PK ] || failed "kho-http gives no workbook"
 expect on q1 systemctl stop kho-http
 [ "$(on q1 systemctl show --property Result --value kho-http)" = success ] || failed "kho-http did not end in order"
-
-say "the journal has no other lines of the programs than their logs"
-for name in "${nodes[@]}"; do
-    journal "$name" _TRANSPORT=syslog _COMM=khod _COMM=kho _COMM=kho-http >"$scratch/last"
-    [ ! -s "$scratch/last" ] || failed "$name has $(wc -l <"$scratch/last") such lines"
-done

@@ -82,8 +82,10 @@ written=$(owner "$kho" scan ho-kinh-doanh --prefix 9 -o json | grep -c '"9[0-9]\
 until_done "$kho" cluster verify
 
 say "behind kho cluster upgrade the last release's khod ends, and changes nothing"
+level=$("$kho" cluster status -o json | jq .level)
 "$kho" cluster upgrade --yes
 until_done "$kho" cluster verify
+expect jq -e ".level > $level and [.level] == ([.nodes[].knownLevel] | unique)" <("$kho" cluster status -o json)
 expect on n3 systemctl stop khod
 # Beside its locks, its count of starts and what it had not finished.
 files() { find "$machines/n3/var/lib/kho/data" -type f ! -name 'lock*' ! -name 'identity*' ! -name '*.new' ! -name audit.jsonl -exec sha256sum {} + | sort; }

@@ -1,0 +1,92 @@
+# Part of `test`, which sources this: the archive's units with an S3 store, set up as in docs/operating/archive.md.
+# shellcheck shell=bash disable=SC2154 # `test` sets $kho, $machines, $scratch and $weed
+
+say "an S3 store"
+secret=$(openssl rand -hex 16)
+cat >"$scratch/rclone.conf" <<END
+[far]
+type = s3
+provider = Other
+endpoint = http://127.0.2.1:8333
+access_key_id = kho
+secret_access_key = $secret
+no_check_bucket = true
+END
+mkdir "$scratch/store"
+env -i -C "$scratch/store" AWS_ACCESS_KEY_ID=kho AWS_SECRET_ACCESS_KEY="$secret" "$weed" server -s3 -dir=. \
+    -ip=127.0.2.1 -ip.bind=127.0.2.1 -master.telemetry=false -s3.port.iceberg=0 -volume.max=32 \
+    -master.volumeSizeLimitMB=64 >"$scratch/store/log" 2>&1 &
+# shellcheck disable=SC2034 # test-restore.sh stops it
+store=$!
+# No setting of the user may lead rclone to another store.
+far() { env -i PATH="$PATH" HOME="$scratch" rclone --config "$scratch/rclone.conf" "$@"; }
+# stored PATTERN: lists such files of the bucket, and fails if there are none.
+stored() { far lsf --recursive --files-only --include "$1" far:kho-archive | grep .; }
+until_done far mkdir --s3-no-check-bucket=false --low-level-retries 1 far:kho-archive
+
+# archive_on NAME KEY: configures a node to archive, with this value of [backup] key.
+archive_on() {
+    local root=$machines/$1
+    sed -i '/^\[backup\]/,$d' "$root/etc/kho/khod.toml"
+    printf '\n[backup]\nkey = "%s"\n\n[archive]\nfolder = "/var/backups/kho"\n' "$2" >>"$root/etc/kho/khod.toml"
+    install -m 0400 backup.key "$root/var/lib/kho/keys"
+    install -m 0400 "$scratch/rclone.conf" "$root/etc/kho"
+    expect on "$1" chown kho /var/lib/kho/keys/backup.key /etc/kho/rclone.conf
+    echo KHO_ARCHIVE_TO=far:kho-archive >"$root/etc/kho/archive.env"
+    # A container has no udev, which would make this device.
+    on "$1" test -e /dev/fuse || expect on "$1" mknod -m 0666 /dev/fuse c 10 229
+}
+# archive_health CONDITION: whether the row `archive` of the cluster's health meets a condition of jq.
+archive_health() {
+    { "$kho" cluster health -o json || true; } | jq -e ".checks[] | select(.check == \"archive\") | debug | $1"
+}
+
+say "kho-archive stores pieces, logs and backups; n3 has its key as a credential"
+for name in n2 q1 q2; do archive_on "$name" /var/lib/kho/keys/backup.key; done
+archive_on n3 credential:backup.key
+expect on n3 systemd-creds encrypt --name=backup.key /var/lib/kho/keys/backup.key /etc/kho/backup.cred
+expect on n3 rm /var/lib/kho/keys/backup.key
+for unit in khod kho-backup kho-drill; do
+    printf '[Service]\nLoadCredentialEncrypted=backup.key:/etc/kho/backup.cred\n' |
+        install -D -m 0644 /dev/stdin "$machines/n3/etc/systemd/system/$unit.service.d/override.conf"
+done
+expect on n3 systemctl daemon-reload
+for name in n2 n3 q1 q2; do
+    expect on "$name" systemctl restart khod
+    expect on "$name" systemctl enable --now kho-archive
+    until_done "$kho" cluster verify --quick
+done
+KHO_ENDPOINTS=${address[q1]}:7400 expect owner "$kho" get ho-kinh-doanh 2400000001
+for name in n2 n3; do
+    expect on "$name" systemctl enable --now kho-backup.timer kho-drill.timer
+    expect on "$name" systemctl start kho-backup
+done
+expect owner "$kho" put ho-kinh-doanh 2400009999 name="After the backups" commune=viet-yen
+for pattern in /{n2,n3}-\*-verified.kho /last/backup.kho /pieces/\*\*/{n2,n3}/\*\* /logs/\*\*/q1/\*\* /ends/\*\*; do
+    until_done stored "$pattern"
+done
+
+say "the transport can read neither the data nor their key"
+for place in n2:/var/lib/kho/{data/identity,keys/backup.key} n3:/run/credentials/khod.service/backup.key; do
+    name=${place%:*}
+    transport=$(on "$name" systemctl show --property MainPID --value kho-archive)
+    expect on "$name" test -s "${place#*:}"
+    expect on "$name" nsenter --target "$transport" --mount test ! -s "${place#*:}"
+done
+
+say "kho-drill passes, fails for a lost piece, and passes when that is copied again"
+for name in n2 n3; do expect on "$name" systemctl start kho-drill; done
+journal n2 -t kho-archive -u kho-drill
+until_done archive_health '.ok and (.warning | not)'
+expect stored '/pieces/**/n2/**'
+expect far deletefile "far:kho-archive/$(head -n 1 "$scratch/last")"
+! on n2 systemctl start kho-drill 2>"$scratch/last" || failed "the drill passes without a piece"
+[ "$(on n2 systemctl show --property ExecMainStatus --value kho-drill)" = 2 ] || failed "the drill's status is not 2"
+until_done archive_health .warning
+expect far copy --checksum "$machines/n2/var/backups/kho/pieces" far:kho-archive/pieces
+expect on n2 systemctl start kho-drill
+until_done archive_health '.ok and (.warning | not)'
+for name in n2 n3 q1 q2; do
+    [ "$(on "$name" systemctl show --property NRestarts --value kho-archive)" = 0 ] ||
+        failed "kho-archive has restarted on $name"
+done
