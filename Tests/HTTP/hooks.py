@@ -104,7 +104,9 @@ def beyond_schemas(problem, case):
         return "a position comes from an earlier answer"
     if code == "KHO-3004" and words.startswith("with order"):
         return "a page token comes from an earlier answer"
-    if code == "KHO-3009" or words.startswith(("order is one field", "by must be a bool", "by: the field has over")):
+    if words.startswith("by: the field has over"):
+        return "a count has at most 1,000 groups"
+    if code == "KHO-3009" or words.startswith(("order is one field", "by must be a bool")):
         return "orders and groups have limits, and take only some kinds"
     if code == "KHO-3007" and case.path.endswith("/files"):
         return "random bytes are no table"

@@ -58,7 +58,6 @@ struct LongCommand {
             "KHO_FUZZ_WRITE_SEEDS=1 Tests/run --filter FuzzTests",
             to: "KHO_FUZZ_WRITE_SEEDS=1 \(runner) --filter FuzzTests", since: "the tests are built"),
         .read("Tests/Released/make COMMIT", since: "builds a release"),
-        .read("Tests/Released/mixed ../last-release/.build/debug", since: "needs the programs of another release"),
     ]
 
     private static let runner: String = "khoPackageTests.xctest --testing-library swift-testing"
@@ -70,10 +69,6 @@ struct LongCommand {
         .shortened(
             #"Tests/Delays/run '^ReplicaTests\.' 5 200"#, to: "Tests/Delays/run LaneThreadTests 2 200",
             since: "a round of these tests takes minutes"),
-        .read("Tests/HTTP/Browser/run public", since: "installs Chromium and Datasette"),
-        .read("Tests/HTTP/Browser/run stewards", since: "installs Chromium, Apache and an OpenID provider"),
-        .read("Tests/HTTP/Browser/run trial", since: "installs Chromium"),
-        .read("Tests/HTTP/try-csharp", since: "installs .NET"),
         .read("Tests/Fuzz/run csv 60", since: fuzzing),
         .read("Tests/Fuzz/run all 60", since: fuzzing),
         .read("Tests/Simulator/bugs --only VOTE_FORGOTTEN", since: "builds the search with a bug"),
