@@ -244,11 +244,14 @@ let tools: [Target] = [
         "Bench/Targets", named: "BenchTargets",
         uses: [
             "Inference", "Tabular", "LMDB", "AdminClient", "AdminWire", "KhoClient", "Wire", "TLSServer", "Transport",
-            "Tokens", "Records", "Cryptography", "JSON", "Core", "BenchLoad", "BenchMeasure", "Harness", nio,
+            "Records", "JSON", "Core", "BenchLoad", "BenchMeasure", "Harness", nio,
         ]),
     module(
         "Bench/Load", named: "BenchLoad",
-        uses: ["Wire", "Records", "Configuration", "Core", "CKhoPlatform", "BenchMeasure", "CLoadSockets", nio]),
+        uses: [
+            "Wire", "Tokens", "Records", "Configuration", "Cryptography", "Core", "CKhoPlatform", "BenchMeasure",
+            "CLoadSockets", nio,
+        ]),
     module("Bench/Profile", named: "BenchProfile", uses: ["Core", "BenchMeasure", "Harness"]),
     module("Bench/Report", named: "BenchReport", uses: ["Core", "BenchMeasure"]),
     module("Bench/Measure", named: "BenchMeasure", uses: [histogram]),
@@ -264,8 +267,8 @@ let tools: [Target] = [
     module(
         "Cluster/Scenarios",
         uses: [
-            "Console", "AdminClient", "AdminWire", "KhoClient", "Records", "Configuration", "JSON", "Core", "Faults",
-            "Harness",
+            "Console", "AdminClient", "AdminWire", "KhoClient", "Records", "Configuration", "JSON", "Core", "BenchLoad",
+            "Faults", "Harness",
         ], exclude: ["Files"]),
     module("Cluster/Faults", uses: ["Core", "Harness"]),
     module("Cluster/Checks", uses: ["JSON", "Core"]),

@@ -31,6 +31,13 @@ package struct FakeClock {
         ]
     }
 
+    /// Removes the shared memory that the library leaves when its process is killed.
+    package static func removeLeftovers(of pid: Int32) {
+        guard kill(pid, 0) != 0 else { return }
+        shm_unlink("/faketime_shm_\(pid)")
+        sem_unlink("/faketime_sem_\(pid)")
+    }
+
     /// Moves the clock so far from the true time, within a second or so.
     package func set(milliseconds: Int) throws(FaultError) {
         let sign = milliseconds < 0 ? "-" : "+"

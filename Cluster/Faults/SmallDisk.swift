@@ -58,16 +58,14 @@ package final class SmallDisk {
         let file = open(ballast, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0o600)
         guard file >= 0 else { throw .system("open \(ballast)", errno: errno) }
         defer { close(file) }
-        var written = 0
+        let before = lseek(file, 0, SEEK_END)
+        // Allocating is much faster than writing.
+        while posix_fallocate(file, lseek(file, 0, SEEK_END), 8 << 20) == 0 {}
         for size in [1 << 20, 1 << 12] {
             let block = [UInt8](repeating: 0x5A, count: size)
-            while true {
-                let n = write(file, block, size)
-                guard n > 0 else { break }
-                written += n
-            }
+            while write(file, block, size) > 0 {}
         }
-        return written
+        return lseek(file, 0, SEEK_END) - before
     }
 
     /// Gives the space back. It is there when this returns: ext4 lets blocks be used again once its journal says that they are free.

@@ -21,6 +21,7 @@ import Scenarios
     @Option(help: "The seed of the first file; each next file has the next number. By chance if not given.") var seed: UInt64?
     @Option(help: "A file to which each verdict is added as a line of JSON.") var results: String?
     @Option(help: "The folder of kho and khod.") var programs: String?
+    @Option(help: "The folder of kho and khod of release 0.4.0, with which a year begins.") var release: String?
     @Flag(help: "Keep the folders, also of runs in which everything held.") var keep = false
     @Flag(help: "Print each fault as it was done.") var faults = false
 
@@ -45,6 +46,10 @@ import Scenarios
             }
             for place in scenarios.indices { scenarios[place].indexBuild?.records = records }
         }
+        if release != nil, scenarios.allSatisfy({ $0.year == nil }) {
+            say("kho-scenario: --release is for files with [year], such as year")
+            throw ExitCode(1)
+        }
         let seed = seed ?? SystemRandom.uint64() >> 16
         for (place, scenario) in scenarios.enumerated() {
             let outcome = await one(scenario, seed: seed &+ UInt64(place))
@@ -58,7 +63,7 @@ import Scenarios
         do {
             let programs = try programs ?? Self.ownFolder()
             folder = try Self.newFolder()
-            let run = await Run(scenario, seconds: seconds, seed: seed, folder: folder, programs: programs) { say($0) }
+            let run = await Run(scenario, seconds: seconds, seed: seed, folder: folder, programs: programs, release: release) { say($0) }
             var verdict = try await run.run()
             if keep || !verdict.holds { verdict.folder = folder } else { FileAccess.removeTree(folder) }
             let notes = faults || !verdict.holds ? verdict.faults.map { "\n      " + $0 }.joined() : ""

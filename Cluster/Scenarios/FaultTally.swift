@@ -29,6 +29,8 @@ package struct FaultTally: Equatable, Sendable {
         }
     }
 
+    mutating func plan(_ kind: FaultKind) { planned[kind, default: 0] += 1 }
+
     /// A fault has come about: a process was there to be signalled, a link to be cut, a file to be damaged.
     package mutating func began(_ kind: FaultKind) { begun[kind, default: 0] += 1 }
 

@@ -153,7 +153,7 @@ extension Run {
     }
 
     /// Every record of the register as this query node has it, but the probe's.
-    private func records(
+    func records(
         _ stage: Stage, _ name: String, _ register: Register, _ observations: Observations
     ) async throws -> [String: Call.Found] {
         let client = try stage.client(of: name, deadline: .seconds(30))

@@ -12,6 +12,7 @@ import Synchronization
     let seed: UInt64
     let folder: String
     let programs: String
+    let release: String?
     /// Called with a line of progress now and then.
     let tell: @Sendable (String) -> Void
 
@@ -23,19 +24,23 @@ import Synchronization
     ///   - seconds: how long clients call; nil for what the scenario says.
     ///   - folder: an empty folder; the owner's.
     ///   - programs: the folder of `kho` and `khod`.
+    ///   - release: the same of release 0.4.0, with which a `[year]` begins.
     package init(
-        _ scenario: Scenario, seconds: Int?, seed: UInt64, folder: String, programs: String, tell: @escaping @Sendable (String) -> Void
+        _ scenario: Scenario, seconds: Int?, seed: UInt64, folder: String, programs: String, release: String? = nil,
+        tell: @escaping @Sendable (String) -> Void
     ) {
         self.scenario = scenario
         self.seconds = seconds ?? scenario.seconds
         self.seed = seed
         self.folder = folder
         self.programs = programs
+        self.release = release
         self.tell = tell
     }
 
     /// Runs to the end. Throws `ScenarioFailure`, `ProcessError`, `FaultError` or `KhoError` where the run itself could not be made; what Kho did wrong is in the verdict.
     package func run() async throws -> Verdict {
+        if let year = scenario.year { return try await runYear(year) }
         let schedule = Schedule(scenario, seconds: seconds, seed: seed)
         let stage = try Stage(scenario, Set(schedule.occurrences.map(\.kind)), folder: folder, programs: programs)
         defer { stage.tearDown() }

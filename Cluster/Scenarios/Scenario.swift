@@ -47,6 +47,13 @@ package struct Scenario: Equatable, Sendable {
         package var hasUnique: Bool
     }
 
+    /// A year of a province, whose acts and faults are in `YearCalendar`.
+    package struct Year: Equatable, Sendable {
+        package var citizens: Int
+        /// It begins with the programs of release 0.4.0. Otherwise this build begins it at that release's level.
+        package var needsRelease: Bool
+    }
+
     /// One fault, once or again and again.
     package struct Fault: Equatable, Sendable {
         package var name: String
@@ -103,6 +110,7 @@ package struct Scenario: Equatable, Sendable {
     package var hasCopies = false
     /// Indexes are built during the faults, and those are judged (`IndexRun`).
     package var indexBuild: IndexBuild?
+    package var year: Year?
     package var bounds = Bounds()
 
     /// Bytes that the clients must have written in a run of the whole length, so that a log which was never cut would be twice its bound.

@@ -7,7 +7,7 @@ extension Scenario {
         "workload.pause_milliseconds", "workload.value_bytes", "workload.long_texts", "workload.import_records", "mix.kinds", "mix.every_milliseconds",
         "mix.lasts_milliseconds", "mix.together", "bounds.leader_within_milliseconds", "bounds.leader_memory", "bounds.leader_log",
         "bounds.leader_segments", "bounds.leader_state", "bounds.caught_up_within_milliseconds", "log_faults", "copies",
-        "index.records", "index.unique",
+        "index.records", "index.unique", "year.citizens", "year.release",
     ] + CallKind.allCases.map { "weights.\($0.rawValue)" }
     private static let faultKeys = ["kind", "target", "first_milliseconds", "every_milliseconds", "lasts_milliseconds", "amount"]
 
@@ -57,6 +57,7 @@ extension Scenario {
         try readLogFaults(reader)
         try readCopies(reader)
         try readIndexBuild(reader)
+        try readYear(reader)
         try check(reader)
     }
 
@@ -126,6 +127,14 @@ extension Scenario {
             !faults.isEmpty, faults.allSatisfy({ $0.kind == .kill })
         else { throw reader.error(entry, "[index] needs records and kill faults, and no other faults, mix or copies") }
         indexBuild = IndexBuild(records: records, hasUnique: try reader.boolean("index.unique") ?? false)
+    }
+
+    private mutating func readYear(_ reader: ConfigurationReader) throws(ConfigurationError) {
+        guard let entry = reader.file["year.citizens"] ?? reader.file["year.release"] else { return }
+        guard let citizens = try reader.integer("year.citizens", in: 2_000...100_000), storage == 3, query == 2,
+            network == .plain, faults.isEmpty, mix == nil, logFaults.isEmpty, !hasCopies
+        else { throw reader.error(entry, "[year] needs citizens, the default nodes and network, and no faults or copies") }
+        year = Year(citizens: citizens, needsRelease: try reader.boolean("year.release") ?? false)
     }
 
     /// What only the whole can tell.

@@ -27,15 +27,16 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
     package private(set) var networkName = "plain"
     package private(set) var disks: [String: SmallDisk] = [:]
     private(set) var clocks: [String: FakeClock] = [:]
+    private var fakedProcesses: [Int32] = []
     private var administrators: [String: AdminClient] = [:]
     /// Query nodes that are not started at first.
     private(set) var spares: [String] = []
     /// Storage nodes that wait for their turn, without data.
     private(set) var storageSpares: [String] = []
     /// Nodes that belong to the cluster.
-    private(set) var members: [String] = []
+    var members: [String] = []
     /// Those of them that vote.
-    private(set) var voters: [String] = []
+    var voters: [String] = []
     private var commands = 0
     /// Other processes that end with the stage.
     var companions: [ChildProcess] = []
@@ -79,6 +80,8 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
         defer { Self.current = self }
         cluster = LocalCluster(name: "scenario", folder: folder, programs: programs)
         cluster.extraConfiguration = scenario.indexBuild == nil ? Self.configuration : Self.indexConfiguration
+        // Six debug nodes beside other tests would elect leaders all the time.
+        if scenario.year?.needsRelease == false { cluster.extraConfiguration.replace("tick_milliseconds = 20", with: "tick_milliseconds = 80") }
         let spareCount = kinds.contains(.addLearner) ? 1 : 0, storageSpareCount = kinds.contains(where: \.changesVoters) ? 1 : 0
         let storageCount = scenario.storage + storageSpareCount
         let names = (1...(storageCount + scenario.query + spareCount)).map { "n\($0)" }
@@ -127,10 +130,13 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
         let clocks = clocks
         let namespaces = network as? Namespaces
         let ports = (network as? Proxy)?.ports ?? [:]
+        // `kho cluster restart` ends only nodes that have a service manager. In a year the run is that manager.
+        let manager: String? = scenario.year == nil ? nil : folder + "/notify"
         return { name in
             var placement = namespaces?.placement(of: name) ?? LocalCluster.Placement()
             placement.advertisedPeer = ports[name].map { "127.0.0.1:\($0)" }
             if let clock = clocks[name] { placement.environment = clock.environment }
+            placement.environment["NOTIFY_SOCKET"] = manager
             return placement
         }
     }
@@ -153,6 +159,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
     /// Starts the node's process if it does not run.
     func start(_ name: String) throws {
         try cluster.start(name)
+        if clocks[name] != nil, let pid = cluster.pid(name) { fakedProcesses.append(pid) }
         if let pid = cluster.pid(name), let proxy = network as? Proxy { proxy.setProcess(name, pid: pid) }
     }
 
@@ -214,10 +221,16 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
 
     /// Runs `kho` as the administrator, to its end, whatever it answers; everything else goes on meanwhile.
     func kho(_ arguments: [String], seconds: Int = 60) async throws -> CommandResult {
+        try await run(cluster.kho, arguments, environment: cluster.environment(as: "admin"), seconds: seconds)
+    }
+
+    /// The same for any program.
+    func run(_ program: String, _ arguments: [String], environment: [String: String] = [:], seconds: Int) async throws -> CommandResult {
         commands += 1
         let files = "\(folder)/kho-\(commands)"
-        let process = try ChildProcess(
-            cluster.kho, arguments, environment: cluster.environment(as: "admin"), output: files + ".out", errors: files + ".err")
+        let process = try ChildProcess(program, arguments, environment: environment, output: files + ".out", errors: files + ".err")
+        companions.append(process)
+        defer { companions.removeAll { $0 === process } }
         let end = MonotonicTime.now().adding(milliseconds: UInt64(seconds) * 1_000)
         while process.isRunning {
             guard MonotonicTime.now() < end else {
@@ -253,7 +266,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
         return try client(of: [address], deadline, identity)
     }
 
-    private func client(of endpoints: [String], _ deadline: Duration, _ identity: String) throws -> KhoClient {
+    func client(of endpoints: [String], _ deadline: Duration, _ identity: String) throws -> KhoClient {
         try KhoClient(
             endpoints: endpoints, tls: tls(identity),
             settings: KhoSettings(deadline: deadline, connectTimeout: .seconds(2), silence: .seconds(1)))
@@ -306,6 +319,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
         for client in administrators.values { client.close() }
         for process in companions { process.destroy() }
         cluster.killAll()
+        fakedProcesses.forEach(FakeClock.removeLeftovers)
         network?.tearDown()
         for disk in disks.values { disk.unmount() }
     }

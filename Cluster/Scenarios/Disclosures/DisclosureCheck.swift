@@ -4,14 +4,14 @@ import JSON
 /// Compares what clients received with the text of the disclosure logs. It shares no code with the log's own readers.
 package struct DisclosureCheck {
     /// The lines that have an id, by it.
-    private var lines: [UInt64: [Line]] = [:]
+    private(set) var lines: [UInt64: [Line]] = [:]
     package private(set) var lineCount = 0
     /// The locations of lines that are not a whole JSON object.
     package private(set) var brokenLines: [String] = []
     /// The records of the `counts` lines, by `PersonalRead.account`.
     private(set) var counted: [String: Int] = [:]
 
-    private struct Line {
+    struct Line {
         let node: String
         let object: Document
         /// Each key with its person.

@@ -18,7 +18,8 @@ extension DisclosureRun {
         try await stage.form()
         try loadRegisters()
         let settings = stage.folder + "/clients.json"
-        try Files.write(JSONWriter.compact(try clientSettings(http: try startHTTP())), to: settings)
+        let port: Int = try stage.startHTTP(agency: Register.agency, system: PersonalRegisters.gateway)
+        try Files.write(JSONWriter.compact(try clientSettings(http: port)), to: settings)
         let programs = [
             ("swift", stage.cluster.programs + "/kho-steps"), ("http", Self.checkout + "/Cluster/http-steps"),
             ("java", Self.checkout + "/Sources/Clients/Java/conformance"),
@@ -48,32 +49,6 @@ extension DisclosureRun {
             try Files.write(PersonalRegisters.csv(dataset), to: file)
             try stage.cluster.commandWhenReady(["import", dataset, "-f", file], as: "client")
         }
-    }
-
-    /// Starts `kho-http` and returns its port.
-    private func startHTTP() throws -> Int {
-        let system = PersonalRegisters.gateway
-        try stage.cluster.issue(.client(role: "gateway", agency: Register.agency, system: system, name: system))
-        let (ports, files) = (HeldPort.forGood(2), stage.cluster.certificates)
-        let configuration = """
-            nodes = \(stage.cluster.queryNodes.map(\.clientAddress))
-            url = "http://127.0.0.1:\(ports[0])"
-            [tls]
-            certificate = "\(files)/\(system).crt"
-            key = "\(files)/\(system).key"
-            ca = "\(files)/ca.crt"
-            [listen]
-            address = "127.0.0.1:\(ports[0])"
-            monitor = "127.0.0.1:\(ports[1])"
-            [tokens]
-            header = "X-JWT-Assertion"
-
-            """
-        let (file, log) = (stage.folder + "/kho-http.toml", stage.folder + "/kho-http.log")
-        try Files.write(configuration, to: file)
-        stage.companions.append(
-            try ChildProcess(stage.cluster.programs + "/kho-http", ["--config", file], output: log, errors: log))
-        return ports[0]
     }
 
     /// The settings of Sources/Clients/Conformance/README.md, with `httpPort` and a `jwt` for each caller.

@@ -20,7 +20,7 @@ import Testing
             let scenario = try Scenario.load(folder.path + "/" + name)
             #expect(scenario.name + ".toml" == name)
             let schedule = Schedule(scenario, seconds: 60, seed: 1)
-            #expect(!schedule.occurrences.isEmpty || !scenario.logFaults.isEmpty || name.hasPrefix("calm"), "\(name): nothing happens")
+            #expect(!schedule.occurrences.isEmpty || !scenario.logFaults.isEmpty || scenario.year != nil || name.hasPrefix("calm"), "\(name): nothing happens")
         }
     }
 
@@ -42,6 +42,7 @@ import Testing
         #expect(error(head + "log_faults = [\"flood\"]\n")?.hasPrefix("s.toml:3: there is no fault \"flood\" of a log") == true)
         #expect(error(head + "query = 1\nlog_faults = [\"kill\"]\n")?.hasPrefix("s.toml:4: log_faults needs 2 query nodes") == true)
         #expect(error(head + "copies = true\n[fault.x]\nkind = \"pause\"\n")?.hasPrefix("s.toml:3: copies needs 2 query nodes") == true)
+        #expect(error(head + "storage = 5\n[year]\ncitizens = 2000\n")?.hasPrefix("s.toml:5: [year] needs") == true)
         #expect(error("about = \"x\"\n") == "s.toml: name is missing")
     }
 

@@ -1,21 +1,23 @@
-import BenchLoad
 import Core
 import Cryptography
 import Records
 import Tokens
 
 /// A `Province` in Kho's catalogue, and the tokens of its communes.
-struct ProvinceCatalogue {
-    static let dataset: String = "citizens"
-    static let agreement: String = "tt-2026-001"
-    static let gateway: (agency: String, system: String) = ("province", "lgsp")
-    static let condition: String = "commune = $principal.commune"
+package struct ProvinceCatalogue {
+    package static let dataset: String = "citizens"
+    package static let agreement: String = "tt-2026-001"
+    package static let gateway: (agency: String, system: String) = ("province", "lgsp")
+    package static let condition: String = "commune = $principal.commune"
     private static let tokenSeconds: Int64 = 30 * 86_400
 
     private let key: KeyPair = KeyPair()
 
+    /// Makes a new key for the issuer.
+    package init() {}
+
     /// A token for each of `Register.communes`.
-    func tokens() throws -> [[UInt8]] {
+    package func tokens() throws -> [[UInt8]] {
         let (signer, now) = (try PrivateKey(key), WallClock.now() / 1_000)
         return Register.communes.map { commune in
             let claims = #"{"iss":"lgsp","aud":"kho","sub":"\#(commune)","exp":\#(now + Self.tokenSeconds - 60)}"#
@@ -24,7 +26,7 @@ struct ProvinceCatalogue {
     }
 
     /// In the order in which they can be applied. The agency `owner` must exist.
-    var objects: [(kind: String, object: Document)] {
+    package var objects: [(kind: String, object: Document)] {
         let (agency, system) = Self.gateway
         let gateway: Document = ["code": .string(system), "agency": .string(agency), "role": "gateway"]
         let signer: Document = ["until": "2099-12-31", "pem": .string(key.publicPEM)]
