@@ -12,7 +12,7 @@ import Testing
         let folder = try TemporaryFolder(prefix: "kho-clock")
         let clock = try FakeClock(file: folder.path + "/clock")
         let output = folder.path + "/out"
-        let command = ["/bin/bash", "-c", "while :; do printf '%(%s)T\\n' -1; sleep 0.05; done"]
+        let command = ["/usr/bin/perl", "-le", "$| = 1; while (1) { print time; select undef, undef, undef, 0.05 }"]
         let process = try ChildProcess(command[0], Array(command.dropFirst()), environment: clock.environment, output: output, errors: output)
         defer { process.destroy() }
         /// Seconds by which the process is ahead of this one, as it told last; nil before it has.
