@@ -334,9 +334,9 @@ let testTargets: [Target] = [
     tests(
         "Tests/Fuzz", named: "FuzzTests",
         uses: [
-            "StewardPages", "HTTPGateway", "Inference", "Tabular", "Stewardship", "Gate", "Peers", "Admission",
-            "Replica", "Raft", "Archive", "Backup", "SegmentLog", "Store", "LMDB", "AdminWire", "Wire", "Tokens",
-            "Catalogue", "Records", "Configuration", "Cryptography", "JSON", "Core", "Checks",
+            "StewardPages", "HTTPGateway", "Inference", "Tabular", "Stewardship", "Gate", "Reads", "Peers", "Admission",
+            "Replica", "Raft", "Archive", "Backup", "Disclosures", "SegmentLog", "Store", "LMDB", "AdminWire", "Wire",
+            "Tokens", "Access", "Catalogue", "Records", "Configuration", "Cryptography", "JSON", "Core", "Checks",
         ], exclude: ["README.md", "run", "Driver", "Cases"]),
 
     // Tool.

@@ -7,7 +7,7 @@ import Testing
 
     @Test func eachFileImportsOnlyWhatWasCompiledBeforeIt() throws {
         var known: Set<String> = ["Swift", "Glibc", "Dispatch", "Synchronization"]
-        known.formUnion(["CKhoPlatform", "CLMDB", "COpenSSL", "CZlib", "CExpat"])
+        known.formUnion(["CKhoPlatform", "Resources", "CLMDB", "COpenSSL", "CZlib", "CExpat"])
         let modules = try modules()
         #expect(Set(modules.map(\.name)).isSuperset(of: ["Core", "Peers", "HTTPGateway", "Fuzz"]))
         for (name, files) in modules {
@@ -23,7 +23,7 @@ import Testing
     /// The modules of the script in its order, each with its files.
     private func modules() throws -> [(name: String, files: [SourceFile])] {
         var modules: [(name: String, files: [SourceFile])] = []
-        for line in try package.text("Tests/Fuzz/run").split(separator: "\n") {
+        for line in try package.text("Tests/Fuzz/run").replacing("\\\n", with: "").split(separator: "\n") {
             if let names = line.firstMatch(of: /for name in ([\w ]+); do whole/)?.1 {
                 for name in names.split(separator: " ") {
                     modules.append((String(name), try package.swiftFiles(of: String(name))))

@@ -1,5 +1,5 @@
 import Core
-import Records
+@testable import Records
 
 /// Row conditions and filters, as text and as bytes.
 let conditionTargets = [
@@ -27,6 +27,17 @@ let conditionTargets = [
                 "(a, key) NOT CONTAINS WORDS 'M’gar 24' OR b NOT BETWEEN 1 AND 5",
                 "key IN ('x', 'y') AND fold(key) BETWEEN 'A' AND 'z'",
                 "f > '2026-12-31T15:00:00+07:00' OR key LIKE 'f%'",
+            ].map { Array($0.utf8) }
+        }),
+    FuzzTarget(
+        name: "words", run: checkWords,
+        seeds: { ["an NGUYEN\nNguyễn Văn An", "an anh\nanh, Ân-a", "m’gar 2\nCư M'gar 24"].map { Array($0.utf8) } }),
+    FuzzTarget(
+        name: "filter-template", run: checkTemplate,
+        seeds: {
+            [
+                "a = 'x'\na = 'y''z'", "fold(a)='x' AND b=1\nfold(a)='Đà' AND b=-20",
+                "(e = TRUE AND g = 1) AND d = '2026-01-01'\n(e = false AND g = 1e3) AND d = '2026-02-28'",
             ].map { Array($0.utf8) }
         }),
     FuzzTarget(
@@ -66,6 +77,34 @@ private func checkFilter(_ bytes: [UInt8]) throws {
     let respelt: String = try Condition.respelt(filter: text, resolve: column)
     guard try Condition.parse(filter: respelt, resolve: column) == Condition.parse(filter: text, resolve: column) else {
         throw FuzzFinding(what: "\(respelt) means something else")
+    }
+}
+
+/// The search in one pass agrees with splitting both texts into their words.
+private func checkWords(_ bytes: [UInt8]) throws {
+    guard let (literal, text) = twoTexts(bytes), let words = SearchWords(literal) else { return }
+    let present: Set<[UInt8]> = Set(SearchWords.split(text).map { Array($0.utf8) })
+    let missing: SearchWords.Subset = Array(text.utf8).withUnsafeBytes { words.missing(words.all, in: $0) }
+    for (bit, word) in SearchWords.split(literal).enumerated() {
+        let isFound: Bool = missing >> bit & 1 == 0
+        guard isFound == present.contains(Array(word.utf8)) else { throw FuzzFinding(what: "\(word): found is \(isFound)") }
+    }
+}
+
+/// What the first filter's template reads in a filter is what the parser reads in it.
+private func checkTemplate(_ bytes: [UInt8]) throws {
+    func terms(_ node: Condition.Node) -> [Condition.Node] {
+        if case .and(let nodes) = node { nodes.flatMap(terms) } else { [node] }
+    }
+    guard let (first, second) = twoTexts(bytes), let filter = try? Condition.parse(filter: first, resolve: column),
+        let template = FilterTemplate(first, parsed: filter, schema: Schema(version: 1, fields: fields))
+    else { return }
+    for text in [first, second] {
+        guard let literals = template.literals(in: text) else { continue }
+        let parsed: Condition = try Condition.parse(filter: text, resolve: column)
+        guard terms(template.filter(with: literals).root) == terms(parsed.root) else {
+            throw FuzzFinding(what: "a template reads another filter than the parser")
+        }
     }
 }
 

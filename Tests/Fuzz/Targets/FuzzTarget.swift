@@ -15,10 +15,12 @@ struct FuzzTarget: Sendable {
     /// Bytes to begin with, some of them good.
     let seeds: @Sendable () throws -> [[UInt8]]
 
-    static let all: [FuzzTarget] =
-        wireTargets + peerFrameTargets + peerTargets + snapshotTargets + logTargets + catalogueTargets + conditionTargets + recordTargets + textTargets
-        + tokenTargets + historyTargets + backupTargets + [pieceTarget, fileTarget, stewardTarget] + webTargets
-        + formTargets
+    static let all: [FuzzTarget] = groups.flatMap { $0 }
+    private static let groups: [[FuzzTarget]] = [
+        wireTargets, peerFrameTargets, peerTargets, snapshotTargets, logTargets, catalogueTargets, conditionTargets,
+        recordTargets, textTargets, tokenTargets, historyTargets, backupTargets, webTargets, formTargets,
+        [pieceTarget, fileTarget, inferenceTarget, stewardTarget, queryTarget, positionTarget, disclosureLineTarget],
+    ]
 }
 
 /// What decodes encodes to bytes that decode, and encode to the same. Bytes are compared, not values, since a NaN equals nothing.
@@ -30,6 +32,13 @@ func expectStable<Value>(
     let again: Value
     do { again = try decode(first) } catch { throw FuzzFinding(what: "\(what): what was accepted is refused when written again: \(error)") }
     guard try encode(again) == first else { throw FuzzFinding(what: "\(what): written again it means something else") }
+}
+
+/// The text before the first line feed and the text after it; nil unless the bytes are UTF-8.
+func twoTexts(_ bytes: [UInt8]) -> (String, String)? {
+    let first: ArraySlice<UInt8> = bytes.prefix { $0 != UInt8(ascii: "\n") }
+    guard String(validating: bytes, as: UTF8.self) != nil else { return nil }
+    return (String(decoding: first, as: UTF8.self), String(decoding: bytes.dropFirst(first.count + 1), as: UTF8.self))
 }
 
 /// Bytes of a writer, for seeds.

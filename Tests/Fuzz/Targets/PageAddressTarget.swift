@@ -25,7 +25,7 @@ private func checkPageAddress(_ bytes: [UInt8]) throws {
         let choice = RecordChoice(target.query, of: dataset, in: .vietnamese), choice.failure == nil
     else { return }
     let address = try RequestTarget("/" + choice.parameters(of: dataset).query)
-    guard RecordChoice(address.query, of: dataset)?.selection.filter == choice.selection.filter else {
+    guard RecordChoice(address.query, of: dataset)?.condition == choice.condition else {
         throw FuzzFinding(what: "the page's own address selects other records")
     }
     for condition in choice.conditions {

@@ -17,7 +17,7 @@ let peerTargets = [
             raftSeeds.map { [1] + $0 } + [
                 [2, 0, 0, 0, 0, 0, 0, 0, 1, 9, 9], [3] + [UInt8](repeating: 1, count: 24), [4, 0, 0, 0, 0, 0, 0, 0, 1, 1],
                 [7, 0, 0, 0, 0, 0, 0, 0, 1, 0, 0, 0, 2], [9, 0, 0, 0, 0, 0, 0, 0, 1, 1],
-            ]
+            ] + clockAndSpaceMessages.map { $0.encoded() }
         }),
     FuzzTarget(
         name: "membership", run: { try expectStable("Membership", $0, decode: { try Membership(decoding: $0) }, encode: { $0.encoded() }) },
@@ -41,8 +41,14 @@ let peerTargets = [
                 [1, 7] + [UInt8](repeating: 1, count: 24) + [2, 0, 0, 0, 3],
                 [1, 1, 0, 1, 97, 0, 2, 1, 2, 0, 1, 98, 0, 1, 99],
                 [1, 3] + [UInt8](repeating: 0, count: 3) + [1] + [UInt8](repeating: 0, count: 24) + [0, 1, 3, 0, 0, 0, 7, 0, 1, 65, 0, 0, 0],
+                Command.gaps([KnownGap(id: 7, .restored, node: "q1", from: 1, until: 2)]).encoded(),
             ]
         }),
+]
+
+private let clockAndSpaceMessages: [ReplicaMessage] = [
+    .clockQuestion(askedAt: 1), .clockAnswer(askedAt: 1, wall: 2), .spaceReport(SpaceReport(state: StateSpace())),
+    .spaceQuestion(LogIndex(3)), .spaceRefusal(bytes: 4), .stepQuestion(.zero), .stepReport(LogIndex(5)),
 ]
 
 private let mark = DisclosureMark(

@@ -15,18 +15,20 @@ let snapshotTargets = [
 /// A snapshot as the fuzzer's bytes say it: how the header differs from what is in it, then chunks without their heads, each behind its length u16.
 ///
 /// Chance finds no checksum and no digest, so each chunk gets the right checksum, and what states a dataset's figures gets the right ones unless
-/// the first byte forbids it.
+/// the first byte forbids it. At a level with checksummed rows, each row gets its checksum appended.
 struct SentSnapshot {
     typealias Item = (database: Int, key: [UInt8], value: [UInt8])
 
     private(set) var header: SnapshotHeader
     private(set) var chunks: [[UInt8]] = []
     /// What is in the chunks up to the first one that is none, by database.
-    private(set) var items: [[Item]] = [[], [], [], []]
+    private(set) var items: [[Item]] = .init(repeating: [], count: Databases.count)
     /// Whether the header is not that of what is in the chunks.
     let isHeaderFalse: Bool
 
     static let keepsFigures: UInt8 = 0x10
+    /// The numbers of `Databases.checked`.
+    static let checkedDatabases: [Int] = [0, 1, 2, 4]
 
     init(_ bytes: [UInt8]) {
         let first = bytes.first ?? 0
@@ -39,11 +41,12 @@ struct SentSnapshot {
         }
         var parsed = bodies.map { Self.items(of: $0) }
         if first & Self.keepsFigures == 0 { Self.correctFigures(in: &parsed) }
+        header = Self.header(of: parsed.prefix { $0 != nil }.flatMap { $0 ?? [] })
+        if header.level.checksEverything { parsed = parsed.map { $0?.map(Self.withChecksum) } }
         for item in parsed.prefix(while: { $0 != nil }).flatMap({ $0 ?? [] }) { items[item.database].append(item) }
         for (number, (body, parsed)) in zip(bodies, parsed).enumerated() {
             chunks.append(Self.chunk(UInt32(number), parsed.map { Self.body(of: $0) } ?? body))
         }
-        header = Self.header(of: items)
         let honest = header
         switch first & 7 {
         case 1: header.applied.index = LogIndex(header.applied.index.rawValue ^ 1)
@@ -55,6 +58,11 @@ struct SentSnapshot {
         default: break
         }
         isHeaderFalse = header != honest
+    }
+
+    private static func withChecksum(_ item: Item) -> Item {
+        guard checkedDatabases.contains(item.database) else { return item }
+        return (item.database, item.key, RowChecksum.appended(to: item.value, key: item.key))
     }
 
     static func chunk(_ number: UInt32, _ body: [UInt8]) -> [UInt8] {
@@ -83,20 +91,22 @@ struct SentSnapshot {
             var items: [Item] = []
             while !reader.isAtEnd {
                 let database = Int(try reader.readUInt8())
-                guard database < 4 else { throw DecodingError.invalid(at: 0, "unknown database") }
+                guard database < Databases.count else { throw DecodingError.invalid(at: 0, "unknown database") }
                 items.append((database, try reader.copiedBytes16(), try reader.copiedBytes32()))
             }
             return items
         }
     }
 
-    private static func header(of items: [[Item]]) -> SnapshotHeader {
-        func meta(_ key: [UInt8]) -> [UInt8]? { items[0].first { $0.key == key }?.value }
+    private static func header(of items: [Item]) -> SnapshotHeader {
+        func meta(_ key: [UInt8]) -> [UInt8]? { items.first { $0.database == 0 && $0.key == key }?.value }
         let state = meta(AppliedState.key).flatMap { try? AppliedState(decoding: $0.span.bytes) } ?? AppliedState()
+        let level: UInt16 = (meta(StoredLevel.key) ?? []).prefix(2).reduce(0) { $0 << 8 | UInt16($1) }
+        // A store refuses a header of an unknown level before it takes a chunk.
         return SnapshotHeader(
-            cluster: SnapshotReception.cluster, applied: state.position, time: state.time,
+            level: min(Level(rawValue: level), .newest), cluster: SnapshotReception.cluster, applied: state.position, time: state.time,
             membership: meta(AppliedState.membershipKey).flatMap { try? Membership(decoding: $0) } ?? .empty, membershipIndex: state.membershipIndex,
-            entries: UInt64(items.reduce(0) { $0 + $1.count }))
+            entries: UInt64(items.count))
     }
 
     private static func correctFigures(in chunks: inout [[Item]?]) {

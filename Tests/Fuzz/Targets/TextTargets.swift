@@ -55,6 +55,32 @@ let fileTarget = FuzzTarget(
             .map { Array($0.utf8) }
     })
 
+/// The same files without a dataset. An import by the proposal takes as many records as the proposal says.
+let inferenceTarget: FuzzTarget = .init(
+    name: "inference",
+    run: { bytes in
+        guard let proposal = try? DatasetProposal(InputFile(bytes, name: "file")) else { return }
+        let file: SurveyedFile = try .init(InputFile(bytes, name: "file"), names: proposal.names, proposal.options)
+        let records = try file.records(requiresAll: true)
+        var count: Int = 0
+        while let (_, outcome) = try records.next() {
+            if case .rejected = outcome { continue }
+            count += 1
+        }
+        guard count == proposal.records else { throw FuzzFinding(what: "\(count) records, not \(proposal.records)") }
+    },
+    seeds: {
+        let list: String = """
+            DANH SÁCH
+            STT,Họ và tên,Số CCCD,Số tiền
+            1,Nguyễn Văn An,024090000001,1.250.000 đ
+            2,Lê Thị Mai,24190000002,(300)
+            ,Tổng cộng,,1.249.700
+            (*) Ghi chú
+            """
+        return try fileTarget.seeds() + [list, #"{"01":{"ten":"a"},"02":{"ten":"b"}}"#].map { Array($0.utf8) }
+    })
+
 /// Every cell, and what ended the reading.
 private func records(_ bytes: [UInt8], block: Int) throws -> [[UInt8]] {
     let reader = CSVRows(TextBlocks(InputFile(bytes, name: "file"), blockBytes: block))

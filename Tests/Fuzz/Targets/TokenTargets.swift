@@ -10,10 +10,11 @@ let tokenTargets = [
     FuzzTarget(
         name: "page-token",
         run: { bytes in
+            var order: String = String(decoding: bytes.dropFirst(32), as: UTF8.self)
             func read(_ sealed: [UInt8], _ selection: Selection = Selection(), by principal: UInt8 = 0, of dataset: UInt8 = 0) -> PageToken? {
                 PageToken(
                     sealed, key: key, principal: PrincipalID(UInt32(principal)), dataset: DatasetID(UInt32(dataset)), selection: selection,
-                    fields: nil)
+                    fields: nil, arrangement: order)
             }
             guard read(bytes) == nil else { throw FuzzFinding(what: "a forged token") }
             guard bytes.count >= 18 else { return }
@@ -23,10 +24,13 @@ let tokenTargets = [
             let token = PageToken(
                 use: bytes[8] % 2 == 0 ? .scan : .count, principal: PrincipalID(UInt32(bytes[9])), dataset: DatasetID(UInt32(bytes[10])),
                 rights: bytes[8] & 2 == 0 ? .policy(LogIndex(number)) : .plan(number), position: bytes[11] % 2 == 0 ? .at(place) : .after(place))
-            var sealed = token.sealed(key: key, selection: Selection(), fields: nil)
+            var sealed = token.sealed(key: key, selection: Selection(), fields: nil, arrangement: order)
             guard read(sealed, by: bytes[9], of: bytes[10]) == token else { throw FuzzFinding(what: "a token is read as another") }
             guard read(sealed, Selection(prefix: [1]), by: bytes[9], of: bytes[10]) == nil else { throw FuzzFinding(what: "another selection's") }
             guard read(sealed, by: bytes[9] ^ 1, of: bytes[10]) == nil else { throw FuzzFinding(what: "another principal's") }
+            order += "a"
+            guard read(sealed, by: bytes[9], of: bytes[10]) == nil else { throw FuzzFinding(what: "another order's") }
+            order.unicodeScalars.removeLast()
             sealed[Int(bytes[17]) % sealed.count] ^= 1 << (bytes[16] % 8)
             guard read(sealed, by: bytes[9], of: bytes[10]) == nil else { throw FuzzFinding(what: "an altered token") }
         }, seeds: { [Array(0..<40), []] }),

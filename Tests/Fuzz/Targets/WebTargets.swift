@@ -6,6 +6,15 @@ import Core
 let webTargets = [
     pageAddressTarget,
     FuzzTarget(
+        name: "entity-tag",
+        run: { bytes in
+            for case let tag? in EntityTag.values(in: String(decoding: bytes, as: UTF8.self)) {
+                guard EntityTag.values(in: "\"\(tag)\", W/\"\(tag)-gzip\"") == [tag, tag] else {
+                    throw FuzzFinding(what: "a tag is another one after a proxy has marked it")
+                }
+            }
+        }, seeds: { [Array(#""82", W/"8a--gzip",*, "3"-br"#.utf8)] }),
+    FuzzTarget(
         name: "request-target", run: checkRequestTarget,
         seeds: {
             [

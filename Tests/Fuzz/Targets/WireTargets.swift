@@ -43,6 +43,13 @@ private func compareInPlace(_ opcode: Opcode, _ body: [UInt8]) throws {
     throw FuzzFinding(what: "a write is another one where it lies")
 }
 
+/// The same for the keys of a MULTIGET.
+private func compareKeysInPlace(_ body: [UInt8]) throws {
+    let kept: MultiGetBody? = try? body.reading { reader throws(DecodingError) in try MultiGetBody(of: &reader) }
+    let keys: [[UInt8]]? = kept.map { kept in IteratorSequence(kept.keys).map { Array(kept.bytes[$0]) } }
+    guard keys == (try? MultiGet(decoding: body))?.keys else { throw FuzzFinding(what: "a MULTIGET has other keys where it lies") }
+}
+
 private func fuzzMessages(_ bytes: [UInt8]) throws {
     guard let first = bytes.first, let opcode = Opcode(rawValue: first) else { return }
     let body = Array(bytes.dropFirst())
@@ -54,7 +61,9 @@ private func fuzzMessages(_ bytes: [UInt8]) throws {
     case .openSession: try stable(OpenSession.self, body)
     case .describe: try stable(Describe.self, body)
     case .get: try stable(Get.self, body)
-    case .multiGet: try stable(MultiGet.self, body)
+    case .multiGet:
+        try stable(MultiGet.self, body)
+        try compareKeysInPlace(body)
     case .scan: try stable(Scan.self, body)
     case .scanCredit: try stable(ScanCredit.self, body)
     case .count: try stable(Count.self, body)
@@ -104,9 +113,12 @@ private func wireSeeds() throws -> [[UInt8]] {
     var summary = DatasetSummary(ownerName: "A", about: AboutDataset())
     (summary.person, summary.pause) = ("id", .init(from: 1, until: 2, reason: "r"))
     summary.about?.source = "s"
-    let described = DatasetDescription(
+    var described = DatasetDescription(
         id: DatasetID(7), code: "d", name: "D", owner: "a", keyName: "id", sharing: .open, actions: DatasetActions(rawValue: 1),
         schema: Schema(version: 1, fields: [FieldDefinition(id: FieldID(1), name: "f", kind: .string)]), summary: summary)
+    described.pausedRights = [PausedRights(until: "2027-03-02T17:00:00Z", actions: described.actions, fields: described.schema.fields)]
+    var undo = WriteOperation(kind: .put, dataset: DatasetID(7), key: [65], condition: .absent)
+    undo.noErasureAfter = LogIndex(8)
     return [
         try frame(Hello(client: "c", clientVersion: "1")), try frame(Bind(token: [1, 2])), try frame(Ping(number: 1)), try frame(OpenSession(handle: 1)),
         try frame(Get(preamble: preamble, key: [65])), try frame(MultiGet(preamble: preamble, keys: [[65], [66, 67]])),
@@ -129,5 +141,7 @@ private func wireSeeds() throws -> [[UInt8]] {
         try frame(Count(preamble: preamble, selection: Selection(), group: "a")),
         try frame(Counted(info: info, records: 3, groups: [Value.null, .bool(true), .string("x")].map { .init(value: $0, records: 1) })),
         try frame(Description(info: info, datasets: [described])),
+        try frame(Write(batch: [undo, .erasure(of: [66], in: DatasetID(7))], preamble: preamble, session: SessionID(4), sequence: 7)),
+        try frame(WireError.erasureNeedsLevel),
     ]
 }

@@ -1,7 +1,7 @@
 import Core
-import KhoClient
 import Localization
 import Records
+import Wire
 
 /// An agency that publishes data.
 package struct Publisher: Hashable, Sendable {

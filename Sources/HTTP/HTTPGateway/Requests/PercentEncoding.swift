@@ -45,3 +45,21 @@ package enum PercentEncoding {
         }
     }
 }
+
+extension String {
+    /// The text as a part of an address: every byte but letters, digits and `-._~` by its number (RFC 3986, 2.1).
+    var percentEncoded: String {
+        let plain = Array("-._~".utf8)
+        return utf8.reduce(into: "") { out, byte in
+            let isPlain =
+                (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte)
+                || (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(byte)
+                || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) || plain.contains(byte)
+            if isPlain {
+                out.unicodeScalars.append(Unicode.Scalar(byte))
+            } else {
+                out += "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: true)
+            }
+        }
+    }
+}
