@@ -41,14 +41,21 @@ final class ProxyLoop {
                 connection.close()
                 return true
             }
-            for (place, listener) in listeners.enumerated() where polled[place + 1].revents != 0 { accept(listener.node, listener.descriptor) }
+            if polled[1...listeners.count].contains(where: { $0.revents != 0 }) { accept() }
         }
     }
 
-    private func accept(_ node: String, _ listener: Int32) {
-        while let (descriptor, port) = Sockets.accept(listener) {
+    /// Takes all waiting connections with one reading of the kernel's table. No byte moves meanwhile, so with one
+    /// reading for each, nodes on a busy machine could dial faster than they are connected.
+    private func accept() {
+        var accepted: [(node: String, descriptor: Int32, port: Int)] = []
+        for (node, listener) in listeners {
+            while let (descriptor, port) = Sockets.accept(listener) { accepted.append((node, descriptor, port)) }
+        }
+        let owners: SocketOwner = .init()
+        for (node, descriptor, port) in accepted {
             let (processes, target) = shared.state.withLock { ($0.processes, $0.targets[node]) }
-            let owner = SocketOwner.process(localPort: port, remotePort: ports[node] ?? 0, among: processes.keys.sorted())
+            let owner = owners.process(localPort: port, remotePort: ports[node] ?? 0, among: processes.keys.sorted())
             guard let owner, let caller = processes[owner], let target, let other = Sockets.connect(target) else {
                 Sockets.reset(descriptor)
                 continue

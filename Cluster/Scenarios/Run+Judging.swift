@@ -60,7 +60,7 @@ extension Run {
         let late = verdict.leaderAfterHeal.filter { $0 > Double(scenario.bounds.leaderWithinMilliseconds) }
         verdict.checks.append(
             .init(
-                claim: "a leader within \(scenario.bounds.leaderWithinMilliseconds) ms of each of \(verdict.leaderAfterHeal.count) heals",
+                claim: "a leader within \(scenario.bounds.leaderWithinMilliseconds) ms of each of \(verdict.leaderAfterHeal.count) heals, once the voters have started",
                 violations: late.map { "it took \(Int($0)) ms" }))
         if let changes = changes(stage, trouble) { verdict.checks.append(changes) }
         for name in stage.members where !stage.cluster.isRunning(name) {

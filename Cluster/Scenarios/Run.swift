@@ -199,10 +199,9 @@ import Synchronization
         let catchUpLimit = scenario.bounds.caughtUpWithinMilliseconds
         async let caughtUp: CatchUp? = Self.catchUp(stage, healed, since: before, catchUpLimit)
         let limit = UInt64(max(30_000, scenario.bounds.leaderWithinMilliseconds * 4))
-        while await stage.leader() == nil, MonotonicTime.now() < healed.adding(milliseconds: limit) { try await Task.sleep(nanoseconds: 10_000_000) }
-        let milliseconds = MonotonicTime.now().milliseconds(since: healed)
-        verdict.leaderAfterHeal.append(milliseconds)
-        trouble.note("a leader after \(Int(milliseconds)) ms")
+        let (start, election) = try await Self.waitForLeader(stage, since: healed, milliseconds: limit)
+        verdict.leaderAfterHeal.append(election)
+        trouble.note("the voters answer after \(Int(start)) ms, and have a leader \(Int(election)) ms later")
         if let milliseconds = await written {
             verdict.writeAfterHeal.append(milliseconds)
         } else {
@@ -214,6 +213,26 @@ import Synchronization
             let how = caughtUp.milliseconds.map { "after \(Int($0)) ms" } ?? "not within \(catchUpLimit ?? 0) ms"
             trouble.note("all voters follow: \(how), states sent: \(caughtUp.snapshots)")
         }
+    }
+
+    /// Returns the milliseconds until the running voters have opened their files, which depends on machine and data,
+    /// and from then until there is a leader. Without a leader, the whole limit counts as the election.
+    private static func waitForLeader(
+        _ stage: Stage, since healed: MonotonicTime, milliseconds limit: UInt64
+    ) async throws -> (start: Double, election: Double) {
+        var (started, haveStarted): (MonotonicTime, Bool) = (healed, false)
+        while MonotonicTime.now() < healed.adding(milliseconds: limit) {
+            if !haveStarted {
+                let running: [String] = stage.voters.filter { stage.cluster.isRunning($0) }
+                haveStarted = await stage.ask(.nodeStatus, running).count { $0.answer.replica != nil } == running.count
+                started = .now()
+            }
+            if await stage.leader() != nil {
+                return (started.milliseconds(since: healed), MonotonicTime.now().milliseconds(since: started))
+            }
+            try await Task.sleep(nanoseconds: 10_000_000)
+        }
+        return (0, Double(limit))
     }
 
     private static func catchUp(_ stage: Stage, _ healed: MonotonicTime, since before: CatchUp.Look, _ limit: Int?) async -> CatchUp? {

@@ -168,13 +168,32 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
         for name in members { try start(name) }
         func addresses(_ names: [String]) -> String { names.compactMap { cluster.node($0)?.adminAddress }.joined(separator: ",") }
         let command = ["init", "--nodes", addresses(voters), "--query", addresses(queryNames)]
-        try await wait(for: "the cluster to form", seconds: 60) { (try? cluster.command(command)) != nil }
+        try await initialise(command)
         let administrator = try administrator()
         defer { administrator.close() }
         for change in Register.catalogue(textBytesMax: scenario.workload.valueBytesMax) {
             _ = try await administrator.call(.catalogueApply, ApplyRequest(kind: change.kind, object: change.document))
         }
         if let mode = scenario.readMode { try await configure(mode) }
+    }
+
+    /// Repeats `kho init` until it succeeds. A failure has its last error, and the state and the log of each node.
+    private func initialise(_ command: [String]) async throws {
+        var last: String = ""
+        do {
+            try await wait(for: "the cluster to form", seconds: 60) {
+                guard members.allSatisfy({ cluster.isRunning($0) }) else { throw ScenarioFailure("a node has ended") }
+                let result: CommandResult = try cluster.run(command)
+                last = result.errors
+                return result.status == 0
+            }
+        } catch {
+            let nodes: [String] = members.map { name in
+                let status: Int32? = cluster.isRunning(name) ? nil : cluster.node(name)?.process?.wait()
+                return name + (status.map { " ended with \($0):\n" } ?? " runs:\n") + Watch(self).lastWords(name)
+            }
+            throw ScenarioFailure("\(error); kho init said last:\n\(last)" + nodes.joined(separator: "\n"))
+        }
     }
 
     /// Has query nodes read in this way; of leases, some query node must have one afterwards.

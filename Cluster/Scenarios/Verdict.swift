@@ -33,7 +33,7 @@ package struct Verdict: Sendable {
     package var tally: FaultTally
     /// What was done, one line each.
     package var faults: [String] = []
-    /// Milliseconds until a majority followed a leader, after each heal; and until a write was acknowledged.
+    /// Milliseconds until a majority followed a leader, once the voters had started after a heal; and from the heal until a write was acknowledged.
     package var leaderAfterHeal: [Double] = []
     package var writeAfterHeal: [Double] = []
     /// How voters came back after each heal, where the scenario has a bound for it.
