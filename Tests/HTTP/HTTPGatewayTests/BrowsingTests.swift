@@ -190,7 +190,9 @@ import Testing
             let same = try await visitor.open(record.link("records with this value"))
             #expect(same.keys == [text])
             let found = try await visitor.open("/mo/en/datasets/odd/records?in=name&q=" + text.percentEncoded)
-            #expect(found.keys.contains(text) && !found.keys.contains("last"))
+            // A search for punctuation alone is refused.
+            #expect([".", ".."].contains(text) ? found.keys.isEmpty : found.keys.contains(text))
+            #expect(!found.keys.contains("last"))
             for page in [record, same, found] {
                 #expect(Array(page.html.utf8).firstRange(of: Array("<script".utf8)) == nil)
                 #expect(page.links.allSatisfy { $0.target.hasPrefix("/mo/") || $0.target.hasPrefix("#") })

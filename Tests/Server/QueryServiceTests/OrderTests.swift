@@ -40,7 +40,9 @@ import Wire
         for order in ["owner", "fold(owner) DESC", "fold(capital)", "name sideways", " ", "DESC"] {
             #expect(try await failure { try await stat.page(order: order) } == unknown)
         }
-        for group in ["owner", "nothing"] { #expect(try await failure { try await stat.count(by: group) } == unknown) }
+        let unknownGroup = try await failure { try await stat.count(by: "nothing") }
+        #expect(unknownGroup?.code == .invalidCondition)
+        #expect(try await failure { try await stat.count(by: "owner") } == unknownGroup)
         await world.stop()
     }
 
