@@ -119,6 +119,24 @@ extension ProcessTests {
 
     @Test(
         .enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"),
+        arguments: [("", "whole"), ("who", "whole"), ("why", "why"), ("wholesome", "wholesome")])
+    func onlyAnInterruptedUploadIsReplaced(_ before: String, _ after: String) throws {
+        let folder: TemporaryFolder = try TemporaryFolder(prefix: "kho-partial")
+        defer { folder.remove() }
+        let (near, far): (String, String) = (folder.path + "/near", folder.path + "/far")
+        for path in [near + "/outbox", far] { try FileAccess.makeFolders(path) }
+        try Files.write("whole", to: near + "/outbox/n1-1.kho")
+        try Files.write(before, to: far + "/n1-1.kho")
+        let sent: CommandResult = try ChildProcess.run(
+            Self.transport, ["send", "--once"],
+            environment: ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": far, "PATH": "/usr/bin:/bin"])
+        #expect(try Files.text(far + "/n1-1.kho") == after)
+        #expect((sent.status == 0) == (after == "whole"))
+        #expect(Files.names(in: near + "/outbox").isEmpty == (after == "whole"))
+    }
+
+    @Test(
+        .enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"),
         arguments: [["send"], ["send", "--once"]])
     func aTerminatedTransportLeavesNoProcess(_ words: [String]) async throws {
         let folder: TemporaryFolder = try TemporaryFolder(prefix: "kho-send")
