@@ -83,6 +83,7 @@ extension ProcessTests {
         }
         let add: [String] = ["member", "add", "--learner", cluster.nodes[1].adminAddress]
         try site.expect(1, add, says: site.data + "/later", "--rights-reviewed")
+        try site.expect(1, ["node", "backup", "n1", site.small.folder + "/early.kho"], says: "review the rights")
         let files: [String] = Files.names(in: site.data + "/later").filter { $0.hasSuffix(".yaml") }
         try site.expect(2, ["diff", "--all", "-f"] + files.map { "\(site.data)/later/\($0)" }, says: "tt-1")
         try await site.small.succeed(add + ["--rights-reviewed"])

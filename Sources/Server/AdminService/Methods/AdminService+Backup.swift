@@ -2,6 +2,7 @@ import AdminWire
 import Backup
 import Core
 import Cryptography
+import NodeFiles
 import Replica
 import Store
 import Threads
@@ -13,6 +14,13 @@ extension AdminService {
         let stack = try stack()
         let hasAllWrites: Bool = await catchesUp(stack)
         try authorise(caller, stack)
+        // A restoration of this backup would know nothing of the review.
+        let review: RightsReview = .init(directory: runtime.configuration.data)
+        if await Blocking.run({ review.isDue }) {
+            throw Failure(
+                .refused,
+                "review the rights in \(review.path) before a backup; kho member add --rights-reviewed ends the review")
+        }
         guard let path = runtime.configuration.backupKey else {
             throw Failure(.refused, "this node cannot make backups: its configuration names no encryption key ([backup] key); `kho node backup-key` creates one")
         }

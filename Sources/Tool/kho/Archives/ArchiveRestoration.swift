@@ -80,7 +80,8 @@ struct ArchiveRestoration {
         erasures.tell(erased: erased, at: catalogue.level, knownUntil: moment.lastKnown)
         unseen.forEach(StandardStreams.warn)
         tellOfRights(changes, needsReview: !restore.review.isEmpty)
-        if !command.options.dryRun { NewClusterOptions.adviseBackup(configuration) }
+        guard !command.options.dryRun else { return }
+        NewClusterOptions.adviseBackup(configuration, afterReview: !restore.review.isEmpty)
     }
 
     /// `--force` passes both the old members' answers and the gaps, so a refusal names both.
