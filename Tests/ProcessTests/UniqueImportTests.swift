@@ -82,6 +82,7 @@ extension ProcessTests {
         let refused = try await apply("fields: [\(n)], removed: [m], indexes: [{fields: [n], unique: [n]}]")
         #expect(refused.status == 65)
         #expect(refused.errors.contains("replace the index first"))
+        #expect(try await apply("indexes: [{fields: [m]}]").errors.contains("unique (n) is dropped"))
     }
 
     @Test func aDuplicateWithoutItsLastTryIsLeftForTheResumedImport() async throws {

@@ -15,7 +15,7 @@ extension CatalogueDifference {
                     let detail: String =
                         lapses
                         ? "it goes at once, so duplicates are accepted until its successor is built"
-                        : "questions that it serves read the whole dataset, and orders by it are refused"
+                        : "questions that it serves read the whole dataset, and large orders by it are refused"
                     lines.append(Line("- index \(before.text(of: index))", detail: detail))
                     continue
                 }

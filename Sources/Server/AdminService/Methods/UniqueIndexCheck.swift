@@ -32,6 +32,11 @@ struct UniqueIndexCheck {
             if old.indexes.contains(where: { $0.isTwin(of: index) }) { continue }
             warnings.append("the replaced index \(new.text(of: index)) stays in force until its successor is built")
         }
+        for index in old.listedIndexes where index.uniqueColumns > 0 && index.uniqueFields.isSubset(of: new.schema.mask)
+        {
+            guard !new.indexes.contains(where: { $0.succeeds(index) }) else { continue }
+            warnings.append("the index \(old.text(of: index)) is dropped, so \(new.code) accepts duplicates")
+        }
         for index in old.indexes where takesSteps && !new.hasIndex(index.id) && !isEnforced(index) {
             guard index.uniqueFields.isSubset(of: new.schema.mask), pending.contains(where: { $0.succeeds(index) })
             else { continue }
