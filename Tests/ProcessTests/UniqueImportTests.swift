@@ -46,9 +46,10 @@ import Testing
 /// Keeps the last line that an import has called done.
 private final class LastLine: ImportJournal {
     var line = 0
+    var saves: Int = 0
 
     func write(_ rejects: [Reject]) {}
-    func save(_ progress: ImportProgress, isLast: Bool) { line = progress.line }
+    func save(_ progress: ImportProgress, isLast: Bool) { (line, saves) = (progress.line, saves + 1) }
 }
 
 /// Imports a file whose second line needs the third, and loses the cluster after them. Gives the last line done.
@@ -62,6 +63,7 @@ private func interruptedImport(into dataset: DatasetDescription, by client: KhoC
         if $0 == 3 { client.close() }
     }
     #expect((try? await importer.run()) == nil)
+    #expect(journal.saves > 1, "the first batch is saved at once")
     return journal.line
 }
 

@@ -45,6 +45,7 @@ package final class Importer {
     private var rejects = RejectGroups()
     private var sample: [MappedRecord] = []
     private var savedAt = MonotonicTime.now()
+    private var hasSaved: Bool = false
 
     /// Records that a dry run shows.
     private static let sampleRecords = 5
@@ -292,8 +293,12 @@ package final class Importer {
 
     private func save(isLast: Bool) {
         let now = MonotonicTime.now()
-        guard let journal, isLast || now > savedAt.adding(milliseconds: Self.saveMilliseconds) else { return }
-        savedAt = now
+        // The batches that were sent first include the import's first write, which an undo needs.
+        let isFirstDue: Bool = !hasSaved && nextToSettle >= options.concurrency
+        guard let journal, isLast || isFirstDue || now > savedAt.adding(milliseconds: Self.saveMilliseconds) else {
+            return
+        }
+        (savedAt, hasSaved) = (now, true)
         do throws(FileError) { try journal.save(progress, isLast: isLast) } catch { fail(error) }
     }
 }

@@ -54,7 +54,9 @@ package struct ImportState: Equatable, Sendable {
         do throws(FileError) {
             bytes = try FileAccess.bytes(path)
         } catch where error.code == ENOENT {
-            throw .file("there is no interrupted import: \(path) does not exist", remedy: anew)
+            var failure: CommandError = .file("there is no interrupted import: \(path) does not exist", remedy: anew)
+            failure.details.append("an import that ended during its first batches may have written records all the same")
+            throw failure
         } catch { throw .file(error) }
         let document: Document
         do throws(InputError) { document = try JSONReader.document(bytes, file: path) } catch { throw error.commandError }
