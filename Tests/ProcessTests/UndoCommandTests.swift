@@ -191,6 +191,7 @@ import Testing
         #expect(try kho(mistyped + " --if present", status: 1).errors.contains("nothing was erased"))
         for result in [try kho(mistyped + " --dry-run"), try kho(mistyped)] {
             #expect(result.errors.contains("may be mistyped"))
+            #expect(result.errors.contains("kho person") && !result.errors.contains("is erased"))
             #expect(result.output.contains("had no record with this key"))
         }
         #expect(try kho(erase + "owner --dry-run").output.contains("Nothing was erased"))

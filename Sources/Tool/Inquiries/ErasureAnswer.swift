@@ -35,8 +35,8 @@ package struct ErasureAnswer {
     /// What the office can do about it.
     package var remedy: Message {
         nodeCauses.isEmpty
-            ? "check the row archive of kho cluster health and repeat the command"
-            : "ask an administrator to run kho node rewrite --all, and to check kho cluster health"
+            ? "check the rows archive and alarms of kho cluster health and repeat the command"
+            : "ask an administrator to do what kho cluster health says, and to run kho node rewrite --all"
     }
 
     private var archiveCauses: [Message] {

@@ -47,6 +47,8 @@ struct RecordErasure {
         let answer: ErasureAnswer = .init(
             key: key, of: dataset, caseNumber: context.caseNumber, existed: existed, at: index, terms)
         try deliver(answer, to: output)
+        guard existed, !command.dryRun else { return }
+        StandardStreams.note("remove the record from your own files too: an import would bring it back")
     }
 
     private func describe(by client: KhoClient) async throws(CommandError) -> DatasetDescription {
@@ -64,7 +66,7 @@ struct RecordErasure {
         toStore index: LogIndex, of dataset: DatasetDescription, _ terms: inout ErasureTerms, by client: KhoClient
     ) async {
         guard terms.awaitsArchive(of: index) else { return }
-        StandardStreams.note("the record is erased; waiting for the archive to store the erasure")
+        StandardStreams.note("waiting for the archive to store the erasure")
         let deadline: ContinuousClock.Instant = .now + Self.archivePatience
         while terms.awaitsArchive(of: index), .now < deadline {
             try? await Task.sleep(for: .milliseconds(200))
@@ -86,6 +88,7 @@ struct RecordErasure {
     private func warnOfAbsence(in dataset: DatasetDescription) {
         StandardStreams.warn(
             "dataset \(dataset.code) has no record \(key): unless it was deleted earlier, the key may be mistyped")
+        StandardStreams.note("if that is a person's number, kho person lists the keys of their records")
     }
 
     /// Only a condition tells whether the record existed, so without `--if` it tries both.
@@ -116,7 +119,10 @@ struct RecordErasure {
         } catch {
             var failure: CommandError = error
             if !command.dryRun {
-                failure.details.append("the record is erased; repeat the command without --if for a new answer")
+                failure.details.append(
+                    condition == nil
+                        ? "this key is erased; repeat the command for a new answer"
+                        : "this key is erased; repeat the command without --if for a new answer")
             }
             throw failure
         }
