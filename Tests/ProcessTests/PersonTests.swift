@@ -124,6 +124,7 @@ extension ProcessTests {
         let search = ["disclosure", "search", "--person", "N1", "--for-person"]
         let told = try cluster.run(search + ["-o", "json", "-f", folder + "/shown.html"])
         #expect(told.status == 0 && told.errors.contains("dataset unlisted is not listed"), "\(told.errors)")
+        #expect(told.errors.contains("listed: true"))
         let lines = try json(told)["lines"]?.array?.filter { $0["dataset"] == "Sổ dan" && $0["shown"] == true } ?? []
         #expect(Set(lines.map { $0["agency"]?.string }) == [nil, "Sở Một", "Văn phòng"])
         #expect(lines.allSatisfy { $0["fields"] == ["Số định danh", "Ghi chú"] })

@@ -28,7 +28,7 @@ package struct CertificateFolder {
     }
 
     private var noAuthority: CommandError {
-        .file("\(path) contains no authority (ca.crt, ca.key)", remedy: "--dir with the directory of the certificates, or kho cert ca --cluster NAME --dir \(shell: path)")
+        .file("\(path) contains no authority (ca.crt, ca.key)", remedy: "--dir with the directory of the certificates (kho start: kho-data/certificates), or for a new cluster kho cert ca --cluster NAME --dir \(shell: path)")
     }
 
     package func authority() throws(CommandError) -> CertificateAuthority {

@@ -48,7 +48,7 @@ extension OpenedFile {
         // With --whole only write-only fields are kept, and no option clears those.
         guard !kept.isEmpty, !isWhole else { return nil }
         return
-            "\(fields(kept.count)) not in the file and will stay as they are in records that exist (--whole clears them)"
+            "\(fields(kept.count)) not in the file and will stay unchanged in records that exist (--whole clears them)"
     }
 
     /// A regular file, or a copy of what a pipe gives.

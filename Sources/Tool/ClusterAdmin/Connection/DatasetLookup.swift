@@ -113,7 +113,7 @@ extension DatasetDescription {
             throw .badData(
                 "invalid filter: \(Message.relayed(error.message))",
                 details: [.verbatim(text), .verbatim(String(repeating: " ", count: HumanText.width(HumanText.escaped(before))) + "^")],
-                remedy: "correct the filter at the mark; the key is \(KeyColumn.name(keyName, beside: schema)), the fields are \(schema.fields.map(\.name).joined(separator: ", "))")
+                remedy: "correct the filter at the mark; text stands in 'single' quotes, the key is \(KeyColumn.name(keyName, beside: schema)), the fields are \(schema.fields.map(\.name).joined(separator: ", "))")
         }
     }
 }

@@ -36,6 +36,9 @@ extension ClusterCommand {
             let level = status.level
             guard let next = try status.nextLevel(without: without) else {
                 StandardStreams.note("the nodes know no level above \(level), which the cluster has")
+                if level < Level.newest.rawValue {
+                    StandardStreams.warn("the nodes are older than this kho: install the new khod, and restart them")
+                }
                 return output.print(Self.report(["from": .int(level), "level": .int(level)]))
             }
             if (try? status.checkAllAreHeard(without: without)) == nil {

@@ -69,6 +69,9 @@ extension DisclosureCommand.Search {
             StandardStreams.warn("dataset \(code) is not listed; lines that are left out of the answer: \(count)")
             StandardStreams.tell("  kho disclosure search --person \(shell: person.text) --dataset \(code)")
         }
+        if !shown.unlisted.isEmpty {
+            StandardStreams.note("to include a dataset, apply it with listed: true and repeat the command")
+        }
         for (code, count) in shown.earlier.sorted(by: { $0.key < $1.key }) {
             StandardStreams.warn(
                 "an earlier dataset had the code \(code); lines that are left out of the answer: \(count)")
