@@ -106,6 +106,8 @@ def beyond_schemas(problem, case):
         return "a page token comes from an earlier answer"
     if words.startswith("by: the field has over"):
         return "a count has at most 1,000 groups"
+    if words.startswith("by: a count that selects by personal data"):
+        return "a selection by personal data allows fewer groups"
     if code == "KHO-3009" or words.startswith(("order is one field", "by must be a bool")):
         return "orders and groups have limits, and take only some kinds"
     if code == "KHO-3007" and case.path.endswith("/files"):
