@@ -116,6 +116,14 @@ import Testing
         expectFailure(naming: "lacks marked lines from byte 0")
     }
 
+    @Test func theLinesOfANewMarkMayBeOnTheirWay() throws {
+        for path in lines.reversed() {
+            unlink(path)
+            expectFailure(naming: "lacks marked lines")
+            #expect(try drill(after: 0).warnings.count == 1)
+        }
+    }
+
     @Test func aRemovedPieceFailsThoughAnotherNodeCoversItUnlessItMayBeOnItsWay() throws {
         try archive.piece(1...30, of: "n2")
         unlink(pieces[2])

@@ -28,7 +28,7 @@ package struct ArchiveDrill {
     /// What the drill cannot judge, and the accepted losses.
     package private(set) var warnings: [Message] = []
 
-    /// Milliseconds for which a backup may be ahead of the pieces: the lag at which health fails.
+    /// Milliseconds for which a backup or a mark may be ahead of the pieces: the lag at which health fails.
     private static let lagMillisecondsMax: Int64 = 15 * 60_000
 
     /// Reads nothing yet.
@@ -67,6 +67,10 @@ package struct ArchiveDrill {
             let failure: CommandError = CommandError(error)
             guard failure.status == .checkFailed else { throw failure }
             faults += [failure.message] + failure.details
+        }
+        for (loss, since) in logs.lacks {
+            let isOnItsWay: Bool = abs(now - since.milliseconds) <= Self.lagMillisecondsMax && !acceptsLosses
+            if isOnItsWay { warnings.append(loss.message) } else { losses.append(loss) }
         }
         judge(files.losses + losses + logs.losses)
         warnings += logs.missed.map { "the archive has no disclosure log of \($0), so its marks were not compared" }

@@ -9,7 +9,8 @@ import Replay
 import Store
 
 /// Reads all archived files, and compares the disclosure logs with the marks of the replayed state.
-/// A node archives lines before their mark, so every mark must find its lines. Nothing is written.
+/// A node archives lines before their mark, so every mark must find its lines. But the mark reaches the store by another
+/// node's transport, and may arrive first. Nothing is written.
 struct MarkCheck {
     private let folder: ArchiveFolder
     private let cluster: ClusterID
@@ -18,6 +19,8 @@ struct MarkCheck {
     /// The marks that fit.
     private(set) var marks: Int = 0
     private(set) var losses: [Loss] = []
+    /// Marked lines that are missing, each with the time of their first mark.
+    private(set) var lacks: [(loss: Loss, since: LogTime)] = []
     /// The query nodes that have marks, and no folder in the archive.
     private(set) var missed: [String] = []
 
@@ -54,8 +57,10 @@ struct MarkCheck {
                 return part
             }
             for part in parts { (pieces, marks) = (pieces + part.pieces, marks + part.marks) }
-            losses = parts.flatMap(\.losses)
-            for name in needed.subtracting(files.map(\.name)).sorted() { lack(name, of: recent[name] ?? "", from: 0) }
+            (losses, lacks) = (parts.flatMap(\.losses), parts.flatMap(\.lacks))
+            for name in needed.subtracting(files.map(\.name)).sorted() {
+                lack(name, of: recent[name] ?? "", from: 0, since: known[name]?.first?.time ?? .zero)
+            }
         } catch { throw .file(FileError(operation: error.operation, path: error.path, code: error.errno)) }
     }
 
@@ -98,16 +103,16 @@ struct MarkCheck {
             }
         }
         guard found.isEmpty, fitting < stored.count else { return }
-        if waiting.isEmpty {
+        if fitting + waiting.count < stored.count {
             let message: Message = "the archived \(file.name) of \(file.node) differs from its marks"
             losses.append(Loss(id: file.name, message: message))
         } else if file.pieces.contains(where: { $0.day >= firstKept }) {
-            lack(file.name, of: file.node, from: offset)
+            lack(file.name, of: file.node, from: offset, since: stored[waiting.startIndex].time)
         }
     }
 
-    private mutating func lack(_ file: String, of node: String, from offset: UInt64) {
+    private mutating func lack(_ file: String, of node: String, from offset: UInt64, since: LogTime) {
         let message: Message = "the archived \(file) of \(node) lacks marked lines from byte \(offset) on"
-        losses.append(Loss(id: "\(file)/\(offset)", message: message))
+        lacks.append((Loss(id: "\(file)/\(offset)", message: message), since))
     }
 }
