@@ -56,7 +56,7 @@ package struct CertificateFolder {
     func names() throws(CommandError) -> [String] {
         guard let folder = opendir(path) else {
             let error = FileError(operation: "open", path: path, code: errno)
-            throw .file(error, remedy: error.code == ENOENT ? "--dir with the directory of the certificates, or kho cert ca --cluster NAME --dir \(shell: path)" : nil)
+            throw .file(error, remedy: error.code == ENOENT ? "--dir with the directory of the certificates (kho start: kho-data/certificates), or for a new cluster kho cert ca --cluster NAME --dir \(shell: path)" : nil)
         }
         defer { closedir(folder) }
         var names: [String] = []

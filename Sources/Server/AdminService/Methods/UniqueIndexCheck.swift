@@ -34,7 +34,10 @@ struct UniqueIndexCheck {
         }
         for index in old.listedIndexes where index.uniqueColumns > 0 && index.uniqueFields.isSubset(of: new.schema.mask)
         {
-            guard !new.indexes.contains(where: { $0.succeeds(index) }) else { continue }
+            let isCovered: Bool = new.indexes.contains {
+                $0.isAsStrict(as: index) || !old.hasIndex($0.id) && $0.succeeds(index)
+            }
+            if isCovered { continue }
             warnings.append("the index \(old.text(of: index)) is dropped, so \(new.code) accepts duplicates")
         }
         for index in old.indexes where takesSteps && !new.hasIndex(index.id) && !isEnforced(index) {

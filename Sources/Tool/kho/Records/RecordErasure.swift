@@ -46,9 +46,10 @@ struct RecordErasure {
         if let index { await waitForArchives(toStore: index, of: dataset, &terms, by: client) }
         let answer: ErasureAnswer = .init(
             key: key, of: dataset, caseNumber: context.caseNumber, existed: existed, at: index, terms)
+        if existed, !command.dryRun {
+            StandardStreams.note("remove the record from your own files too: an import would bring it back")
+        }
         try deliver(answer, to: output)
-        guard existed, !command.dryRun else { return }
-        StandardStreams.note("remove the record from your own files too: an import would bring it back")
     }
 
     private func describe(by client: KhoClient) async throws(CommandError) -> DatasetDescription {
