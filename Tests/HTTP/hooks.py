@@ -68,7 +68,8 @@ def excuse(failure, case, response):
         return "a form has no types: a number is text, and a list is a repeated option" if is_lost else None
     if failure.code == INVALID_BUT_TAKEN:
         broken = re.findall(r"violates `(\w+)`(?: at (\S+))?", failure.message)
-        if broken and all(rule == "type" and "/money" in place for rule, place in broken):
+        is_by_coverage = failure.message.rstrip().endswith("in body - fields -> money: Incorrect type")
+        if is_by_coverage or (broken and all(rule == "type" and "/money" in place for rule, place in broken)):
             return "a decimal may be a number too" if type(case.body["fields"]["money"]) in (int, float) else None
     is_forbidden = (
         failure.code == UNDECLARED_METHOD and failure.method in WRITES and response.status_code in (400, 403, 415)
@@ -116,6 +117,8 @@ def beyond_schemas(problem, case):
         return "texts have assigned characters only, in normalisation form C"
     if "longer than the field allows" in words or "must have 1 to 507 bytes" in words:
         return "maxLength counts characters, and limits count bytes"
+    if case.path == "/preview" and code == "KHO-3005":
+        return "the body of a preview depends on its verb"
     if case.path == "/batch" and (code == "KHO-3002" or "more than 64 bits" in words):
         return "the fields of a batch depend on each operation's dataset"
     if case.path == "/batch" and "name the same record" in words:
