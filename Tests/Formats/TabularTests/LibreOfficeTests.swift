@@ -42,6 +42,17 @@ import Testing
             })
     }()
 
+    /// CSV that was saved as a workbook looks like typed cells, in which each line is an element of a list.
+    private static var recordsWithSplitLines: RandomRecords {
+        func split(_ value: Value) -> Value {
+            guard case .list(let elements) = value else { return value }
+            // Such a list is exported as a JSON array.
+            if elements.joined().contains(where: ",;|".contains) { return value }
+            return .list(elements.flatMap { $0.split(separator: "\n").map(String.init) })
+        }
+        return RandomRecords(records.fields, records.records.map { ($0.key, $0.values.map(split)) })
+    }
+
     @Test(.enabled(if: folder != nil)) func exportsAreWritten() throws {
         let folder = try #require(Self.folder)
         for (name, form) in [("en-US.csv", .csv), ("vi-VN.csv", .semicolons), ("export.xlsx", .workbook)]
@@ -58,7 +69,10 @@ import Testing
                 // A workbook keeps the apostrophes that CSV for a spreadsheet has before formulas.
                 if language == "vi-VN", name == "from-csv.xlsx" { continue }
                 let file = try FileAccess.bytes("\(folder)/\(language)/\(name)")
-                let assumed = try Self.records.read(file, note: "\(language)/\(name)")
+                let splits: Bool = name == "from-csv.xlsx"
+                let expected: RandomRecords = splits ? Self.recordsWithSplitLines : Self.records
+                let assumed = try expected.read(file, note: "\(language)/\(name)")
+                #expect(assumed.contains("each line of a list as an element") == splits)
                 print("\(language)/\(name): read with \(assumed)")
             }
         }
