@@ -102,7 +102,13 @@ struct SnapshotReception {
         guard shown.count == all.count, zip(shown, all).allSatisfy({ $0 == $1 }) else { throw FuzzFinding(what: "other entries are shown than were sent") }
         try store.withReadView { view throws(StoreError) in
             guard try view.membership() == sent.header.membership else { throw .badSnapshot("another membership is shown than was sent") }
-            for dataset in try view.rescan() ?? [] where dataset.kept != dataset.found { throw .badSnapshot("the figures of \(dataset) are not its records'") }
+            let datasets: [RescannedDataset]
+            do throws(StoreError) { datasets = try view.rescan() ?? [] } catch {
+                // A receiver checks sums and checksums, which the target forges. Only a rescan derives the indexes anew.
+                guard case .corrupt(path: "indexes", _) = error else { throw error }
+                return
+            }
+            for dataset in datasets where dataset.kept != dataset.found { throw .badSnapshot("the figures of \(dataset) are not its records'") }
         }
     }
 
