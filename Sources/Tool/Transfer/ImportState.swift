@@ -13,6 +13,8 @@ import Localization
 package struct ImportState: Equatable, Sendable {
     /// The dataset's code.
     package var dataset: String
+    /// The ids of the cluster and of the dataset that have the settled records. A state of release 0.4.0 has none.
+    private var clusterID: String?, datasetID: Int64?
     /// What identifies the imported file.
     package var file: FileFingerprint
     /// How the file is read.
@@ -32,6 +34,18 @@ package struct ImportState: Equatable, Sendable {
         self.file = file
     }
 
+    /// Notes where the import writes. Throws if it has written elsewhere before, since the settled records are there.
+    package mutating func bind(to id: DatasetID, in cluster: ClusterID) throws(CommandError) {
+        let anew: Message = "repeat the command without --resume"
+        if progress.line > 0, let clusterID, clusterID != cluster.description {
+            throw .badData("the interrupted import wrote to another cluster, or before a restoration", remedy: anew)
+        }
+        if progress.line > 0, let datasetID, datasetID != id.rawValue {
+            throw .badData("dataset \(dataset) was deleted since the import was interrupted", remedy: anew)
+        }
+        (clusterID, datasetID) = (cluster.description, Int64(id.rawValue))
+    }
+
     // MARK: The file
 
     private static let schema = "kho.import.state/1"
@@ -43,6 +57,7 @@ package struct ImportState: Equatable, Sendable {
             "written": .int(Int64(progress.written)), "rejected": .int(Int64(progress.rejected)), "index": .int(Int64(progress.index)),
             "rejects_bytes": .int(Int64(rejectsBytes)), "reading": options.document, "whole": .bool(isWhole),
             "mirror": .bool(isMirror), "first_index": .int(Int64(progress.firstIndex ?? 0)),
+            "cluster_id": clusterID.map(Document.string) ?? .null, "dataset_id": datasetID.map(Document.int) ?? .null,
         ]
         try FileAccess.replace(path, Array((JSONWriter.indented(document) + "\n").utf8))
     }
@@ -67,6 +82,7 @@ package struct ImportState: Equatable, Sendable {
         guard document["schema"]?.string == Self.schema else { throw .badData("\(path) is not the progress file of an import", remedy: anew) }
         self.dataset = document["dataset"]?.string ?? ""
         self.file = FileFingerprint(size: try number("size"), modified: Int64(try number("modified")), prefix: UInt32(clamping: try number("prefix")))
+        (clusterID, datasetID) = (document["cluster_id"]?.string, document["dataset_id"]?.int)
         progress.line = try number("line")
         progress.read = try number("read")
         progress.written = try number("written")

@@ -40,9 +40,10 @@ package struct UndoReport {
             .map { HumanText.grouped($0) }
         StandardStreams.note(
             "records: \(counts[0]) to restore, \(counts[1]) to delete, \(counts[2]) unchanged, \(counts[3]) not undone")
-        if plan.changes == 0 {
+        if plan.changes == 0 || plan.unchanged > 0 {
             StandardStreams.note(
-                "if a wrong import ran twice, undo one period over both runs; kho archive writes lists them")
+                "if a wrong import ran twice, even in part, undo one period over both runs; kho archive writes lists them"
+            )
         }
         if plan.erased > 0 { StandardStreams.note("records that stay erased: \(HumanText.grouped(plan.erased))") }
         if plan.hasUnmarkedDeletions { StandardStreams.warn(LaterErasures.unmarked) }

@@ -1,3 +1,4 @@
+import Archive
 import ArgumentParser
 import ClusterAdmin
 import Console
@@ -55,8 +56,19 @@ extension NodeCommand {
             output.print(
                 try carryOut(restore, configuration, WorkBar("restore", total: Int(file.bytes), unit: "bytes")))
             StandardStreams.warn(LaterErasures.unknownToBackup)
-            if !options.dryRun { NewClusterOptions.warnOfRights() }
+            NewClusterOptions.warnOfRights()
+            if let folder = configuration.archive?.folder { adviseArchive(folder, of: restore.former.id) }
             if !options.dryRun { NewClusterOptions.adviseBackup(configuration) }
+        }
+
+        /// Warns if the node's own folder has pieces of the backup's cluster.
+        private func adviseArchive(_ folder: String, of cluster: ClusterID) {
+            guard (try? ArchiveFolder(folder).nodes(of: cluster, in: .pieces))?.isEmpty == false else { return }
+            StandardStreams.warn(
+                """
+                \(folder) has an archive of this cluster: restore that directory instead, to keep later writes and \
+                revocations
+                """)
         }
 
         /// Throws if the old cluster's members speak against a new one.

@@ -83,6 +83,10 @@ struct ImportCommand: AsyncParsableCommand {
         state.isWhole = whole
         state.isMirror = mirror
         let statePath = try place(of: &state, isRegular: fingerprint != nil)
+        if statePath != nil {
+            try state.bind(to: dataset.id, in: try await cluster(of: client))
+            if resume { tellOfResumption(state) }
+        }
 
         let input = try await OpenedFile.at(file, state, dataset, client, needsKeys: mirror)
         input.say(isWhole: state.isWhole)
@@ -114,6 +118,10 @@ struct ImportCommand: AsyncParsableCommand {
 
     // MARK: State
 
+    private func cluster(of client: KhoClient) async throws(CommandError) -> ClusterID {
+        do throws(KhoError) { return try await client.identity().clusterID } catch { throw CommandError(error) }
+    }
+
     /// Where the progress is kept, and with `--resume` what it was.
     private func place(of state: inout ImportState, isRegular: Bool) throws(CommandError) -> String? {
         guard isRegular, !dryRun else { return nil }
@@ -124,10 +132,6 @@ struct ImportCommand: AsyncParsableCommand {
             guard given == ReadingHints() || given == state.options, !isWhole || state.isWhole else {
                 throw .usage("the interrupted import read the file with other options", remedy: "repeat the command with --resume alone, or without it")
             }
-            if state.isMirror {
-                StandardStreams.warn("--resume removes no records: repeat the command with --mirror afterwards")
-            }
-            StandardStreams.note("continuing behind line \(HumanText.grouped(state.progress.line))")
             return existing
         }
         if existing != nil, !mirror {
@@ -176,6 +180,16 @@ struct ImportCommand: AsyncParsableCommand {
     // MARK: Telling
 
     private static let groupsMax = 10
+
+    /// A writer may have no right to read, so the import cannot check that the settled records are still there.
+    private func tellOfResumption(_ state: ImportState) {
+        if state.isMirror {
+            StandardStreams.warn("--resume removes no records: repeat the command with --mirror afterwards")
+        }
+        StandardStreams.note("continuing behind line \(HumanText.grouped(state.progress.line))")
+        guard state.progress.written > 0 else { return }
+        StandardStreams.warn("if the earlier lines' records were undone or deleted since, import again without --resume")
+    }
 
     /// One line for each column and cause: one mistake is often made in every line.
     private func tell(_ rejects: RejectGroups, _ count: Int) {

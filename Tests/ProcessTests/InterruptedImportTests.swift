@@ -1,0 +1,72 @@
+import Core
+import Harness
+import TestSupport
+import Testing
+
+/// An interrupted import whose first part is undone, deleted or lost before it goes on.
+extension ProcessTests {
+    /// A started repository with a backup of its empty dataset `d`, and then a killed import into it.
+    private struct HalfImported {
+        static let records: Int = 2_000
+        let user: StartedFolder
+        var file: String { user.home.path + "/d.csv" }
+        var schema: String { user.home.path + "/d.yaml" }
+        var backup: String { user.home.path + "/empty.kho" }
+
+        init() async throws {
+            user = try StartedFolder()
+            try user.expect(user.start())
+            try Files.write("key,name\n" + (1...Self.records).map { "k\($0),An\n" }.joined(), to: file)
+            try Files.write(user.expect(user.run("dataset", "infer", file)).output, to: schema)
+            try user.expect(user.run("apply", "-f", schema))
+            try user.expect(user.run("node", "backup", "n1", backup))
+            let words: [String] = [
+                "import", "d", "-f", file, "--context", "owner", "--batch", "1", "--concurrency", "1",
+            ]
+            let log: String = user.home.path + "/import.log", state: String = file + ".kho-import"
+            let first: ChildProcess = try ChildProcess(
+                BuiltPrograms.folder + "/kho", words, environment: user.environment, output: log, errors: log)
+            defer { first.destroy() }
+            try await until("the import has saved its progress") { Files.exists(state) }
+        }
+
+        func resume() throws -> CommandResult {
+            try user.run("import", "d", "-f", file, "--context", "owner", "--resume")
+        }
+    }
+
+    @Test func anImportIsNotResumedInARestoredCluster() async throws {
+        let half: HalfImported = try await HalfImported(), user: StartedFolder = half.user
+        try user.expect(user.run("stop", user.path))
+        for node in ["n1", "q1"] { FileAccess.removeTree("\(user.path)/\(node)/data") }
+        let dry: CommandResult = try user.expect(
+            user.runInside("node", "restore", half.backup, "--key", "backup.key", "--config", "n1.toml", "--dry-run"))
+        #expect(dry.errors.contains("are in force again"))
+        #expect(dry.errors.contains("has an archive of this cluster"))
+        try user.expect(user.runInside("node", "restore", half.backup, "--key", "backup.key", "--config", "n1.toml"))
+        try user.expect(user.start())
+        let resumed: CommandResult = try half.resume()
+        #expect(resumed.status == 65)
+        #expect(resumed.errors.contains("another cluster"))
+    }
+
+    @Test func anImportIsNotResumedInANewDatasetOfTheSameCode() async throws {
+        let half: HalfImported = try await HalfImported(), user: StartedFolder = half.user
+        try user.expect(user.run("delete", "d", "--all", "--yes", "--context", "owner"))
+        try user.expect(user.run("dataset", "delete", "d", "--yes"))
+        try user.expect(user.run("apply", "-f", half.schema))
+        let resumed: CommandResult = try half.resume()
+        #expect(resumed.status == 65)
+        #expect(resumed.errors.contains("was deleted"))
+    }
+
+    @Test func theUndoOfARepeatedImportPointsToItsFirstRun() async throws {
+        let half: HalfImported = try await HalfImported(), user: StartedFolder = half.user
+        let again: CommandResult = try user.expect(
+            user.run("import", "d", "-f", half.file, "--context", "owner", "-o", "json"))
+        let first: Substring = try #require(again.output.firstMatch(of: /"first_index": (\d+)/)).1
+        let undo: CommandResult = try user.expect(
+            user.run("dataset", "undo", "d", "--since", String(first), "--dry-run", "--context", "owner"))
+        #expect(undo.errors.contains("both runs"))
+    }
+}
