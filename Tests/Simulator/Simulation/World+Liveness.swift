@@ -91,10 +91,18 @@ extension World {
             let place = dice.below(voters.count)
             var fewer = voters
             fewer.remove(at: place)
-            if decide(fewer) { voters = fewer }
+            if decide(fewer), canRebuild(fewer.map { nodes[$0] }) { voters = fewer }
         }
         let learners = nodes.filter { node in isInPlace(node) && !memberships.contains { $0.isVoter(node.id) } }.map(\.place)
         return (voters, learners)
+    }
+
+    /// Whether each damaged state can be made again among these: from a sound node whose log reaches the start of the
+    /// damaged node's log. Otherwise none of them has what the entries in between made.
+    private func canRebuild(_ voters: [SimulatedNode]) -> Bool {
+        voters.filter(\.isRotten).allSatisfy { damaged in
+            voters.contains { !$0.isRotten && $0.hasDurably(damaged.truth.base) }
+        }
     }
 
     /// Whether a quorum of these, by the membership in the node's own log, has logs that are no newer than its own. A change of voters that is on its way can

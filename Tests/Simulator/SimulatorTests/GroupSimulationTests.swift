@@ -29,6 +29,13 @@ import Testing
         #expect(Run.world(settings, events: 10_000, sink: nil).violation == nil)
     }
 
+    /// One voter is damaged, and the log of a second ends before that voter's begins. Only the third has the state.
+    @Test func theConnectedMajorityKeepsTheOnlySoundState() {
+        var settings = WorldSettings(seed: 9_372)
+        settings.usesGroups = true
+        #expect(Run.world(settings, events: 10_000, sink: nil).violation == nil)
+    }
+
     /// A snapshot replaces a longer log of an older term, and the power fails just after the log has begun anew.
     @Test func aLogThatBeganAnewMayEndBeforeWhatItHadSynced() {
         var settings = WorldSettings(seed: 5_606, usesStore: true)
