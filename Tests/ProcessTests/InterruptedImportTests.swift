@@ -33,6 +33,14 @@ extension ProcessTests {
         func resume() throws -> CommandResult {
             try user.run("import", "d", "-f", file, "--context", "owner", "--resume")
         }
+
+        /// Follows the advice of a resumption, and expects every record.
+        func repeatWithoutResuming(after resumed: CommandResult) throws {
+            #expect(resumed.errors.contains("without --resume"))
+            try user.expect(user.run("import", "d", "-f", file, "--context", "owner"))
+            let count: CommandResult = try user.expect(user.run("count", "d", "--context", "owner"))
+            #expect(count.output.filter(\.isNumber) == String(Self.records))
+        }
     }
 
     @Test func anImportIsNotResumedInARestoredCluster() async throws {
@@ -48,6 +56,7 @@ extension ProcessTests {
         let resumed: CommandResult = try half.resume()
         #expect(resumed.status == 65)
         #expect(resumed.errors.contains("another cluster"))
+        try half.repeatWithoutResuming(after: resumed)
     }
 
     @Test func anImportIsNotResumedInANewDatasetOfTheSameCode() async throws {
@@ -58,6 +67,13 @@ extension ProcessTests {
         let resumed: CommandResult = try half.resume()
         #expect(resumed.status == 65)
         #expect(resumed.errors.contains("was deleted"))
+        try half.repeatWithoutResuming(after: resumed)
+    }
+
+    @Test func aResumedImportWarnsOfDeletedRecords() async throws {
+        let half: HalfImported = try await HalfImported(), user: StartedFolder = half.user
+        try user.expect(user.run("delete", "d", "--all", "--yes", "--context", "owner"))
+        try half.repeatWithoutResuming(after: user.expect(half.resume()))
     }
 
     @Test func theUndoOfARepeatedImportPointsToItsFirstRun() async throws {

@@ -34,14 +34,15 @@ package struct ImportState: Equatable, Sendable {
         self.file = file
     }
 
+    private static let anew: Message = "repeat the command without --resume"
+
     /// Notes where the import writes. Throws if it has written elsewhere before, since the settled records are there.
     package mutating func bind(to id: DatasetID, in cluster: ClusterID) throws(CommandError) {
-        let anew: Message = "repeat the command without --resume"
         if progress.line > 0, let clusterID, clusterID != cluster.description {
-            throw .badData("the interrupted import wrote to another cluster, or before a restoration", remedy: anew)
+            throw .badData("the interrupted import wrote to another cluster, or before a restoration", remedy: Self.anew)
         }
         if progress.line > 0, let datasetID, datasetID != id.rawValue {
-            throw .badData("dataset \(dataset) was deleted since the import was interrupted", remedy: anew)
+            throw .badData("dataset \(dataset) was deleted since the import was interrupted", remedy: Self.anew)
         }
         (clusterID, datasetID) = (cluster.description, Int64(id.rawValue))
     }
@@ -64,22 +65,21 @@ package struct ImportState: Equatable, Sendable {
 
     /// Reads the state of an earlier import of the same file into the same dataset; throws if it is of another.
     package init(_ path: String, dataset: String, file: FileFingerprint) throws(CommandError) {
-        let anew: Message = "repeat the command without --resume"
         let bytes: [UInt8]
         do throws(FileError) {
             bytes = try FileAccess.bytes(path)
         } catch where error.code == ENOENT {
-            var failure: CommandError = .file("there is no interrupted import: \(path) does not exist", remedy: anew)
+            var failure: CommandError = .file("there is no interrupted import: \(path) does not exist", remedy: Self.anew)
             failure.details.append("an import that ended during its first batches may have written records all the same")
             throw failure
         } catch { throw .file(error) }
         let document: Document
         do throws(InputError) { document = try JSONReader.document(bytes, file: path) } catch { throw error.commandError }
         func number(_ name: String) throws(CommandError) -> Int {
-            guard let value = document[name]?.int, value >= 0 else { throw .badData("\(name) is missing or wrong", remedy: anew).at(path) }
+            guard let value = document[name]?.int, value >= 0 else { throw .badData("\(name) is missing or wrong", remedy: Self.anew).at(path) }
             return Int(value)
         }
-        guard document["schema"]?.string == Self.schema else { throw .badData("\(path) is not the progress file of an import", remedy: anew) }
+        guard document["schema"]?.string == Self.schema else { throw .badData("\(path) is not the progress file of an import", remedy: Self.anew) }
         self.dataset = document["dataset"]?.string ?? ""
         self.file = FileFingerprint(size: try number("size"), modified: Int64(try number("modified")), prefix: UInt32(clamping: try number("prefix")))
         (clusterID, datasetID) = (document["cluster_id"]?.string, document["dataset_id"]?.int)
@@ -100,8 +100,8 @@ package struct ImportState: Equatable, Sendable {
             isWhole = true
         }
         guard self.dataset.utf8.elementsEqual(dataset.utf8) else {
-            throw .badData("the interrupted import was into dataset \(self.dataset), not \(dataset)", remedy: anew)
+            throw .badData("the interrupted import was into dataset \(self.dataset), not \(dataset)", remedy: Self.anew)
         }
-        guard self.file == file else { throw .badData("the file has changed since its import was interrupted", remedy: anew) }
+        guard self.file == file else { throw .badData("the file has changed since its import was interrupted", remedy: Self.anew) }
     }
 }
