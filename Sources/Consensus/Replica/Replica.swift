@@ -106,7 +106,7 @@ package final class Replica: Sendable {
         invariant((1...Limits.groupedCommands).contains(payloads.count), "a group of \(payloads.count) commands")
         let event = ReplicaEvent.propose(payloads, completion)
         // What becomes of them could not be said here; elsewhere it can.
-        if standing.isDamaged { event.refuse() } else { context.report(event) }
+        if standing.isDamaged { event.refuse(context) } else { context.report(event) }
     }
 
     /// Changes the membership. Only the leader can; others refuse.
@@ -192,6 +192,7 @@ package final class Replica: Sendable {
 
     // MARK: What administrators ask
 
+    /// A replica that has stopped answers with its last status.
     package func status(_ completion: @escaping @Sendable (ReplicaStatus) -> Void) {
         context.report(.inspect(completion))
     }

@@ -2,7 +2,7 @@ import Replica
 import Synchronization
 
 extension Replica {
-    /// Returns the status from the replica's loop. A replica that has stopped never answers.
+    /// Returns the status from the replica's loop.
     package func currentStatus() async -> ReplicaStatus {
         await withCheckedContinuation { continuation in status { continuation.resume(returning: $0) } }
     }

@@ -217,6 +217,22 @@ import Testing
         try cluster.expectEqualStates()
     }
 
+    /// A caller that waited for ever would keep the store open, and so locked.
+    @Test func aStoppedReplicaAnswersARequestForItsStatus() throws {
+        let cluster = try ReplicaCluster()
+        try cluster.startAll()
+        let replica = try #require(cluster.replicas[try cluster.leader()])
+        let answers = Mailbox<Term>()
+        // On the loop's thread, which so has a closed mailbox and has not ended yet.
+        replica.status { _ in
+            replica.context.inbox.close()
+            replica.status { answers.post($0.raft.term) }
+        }
+        cluster.stopAll()
+        replica.status { answers.post($0.raft.term) }
+        #expect(answers.takeNow(atMost: 3) == [replica.raftStatus.term, replica.raftStatus.term])
+    }
+
     @Test func everythingAcknowledgedIsThereAfterAllHaveStopped() throws {
         let cluster = try ReplicaCluster()
         try cluster.startAll()

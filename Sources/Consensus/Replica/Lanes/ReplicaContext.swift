@@ -9,6 +9,7 @@ final class ReplicaContext: Sendable {
     let machine: any StateMachine
     let transport: any ReplicaTransport
     let standing: Standing
+    let finalStatus: FinalStatus = FinalStatus()
     /// The loop's mailbox.
     let inbox: Lane<ReplicaEvent>
     /// The pause between two reports of applied steps (`Replica.pauseBetweenSteps`).
@@ -35,7 +36,7 @@ final class ReplicaContext: Sendable {
 
     /// Leaves an event for the loop, or refuses it if the loop has ended.
     func report(_ event: ReplicaEvent) {
-        if !inbox.post(event) { event.refuse() }
+        if !inbox.post(event) { event.refuse(self) }
     }
 
     /// Sends a message, which may be lost.

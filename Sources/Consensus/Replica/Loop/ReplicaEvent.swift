@@ -62,12 +62,13 @@ enum ReplicaEvent: Sendable {
     }
 
     /// Answers the caller that waits for an event that the loop will never take.
-    func refuse() {
+    func refuse(_ context: ReplicaContext) {
         switch self {
         case let .propose(payloads, completion): completion(payloads.map { _ in .refused(.notLeader) })
         case let .proposeMembership(_, completion), let .proposeStep(_, completion): completion(.refused(.notLeader))
         case let .transferLeadership(_, completion): completion(.refused(.notLeader))
         case let .read(_, completion): completion(.noQuorum)
+        case let .inspect(completion): context.finalStatus.ask(completion)
         case let .committed(_, completion): completion(nil)
         case let .snapshotReceived(_, completion): completion(false)
         case let .beginRewrite(completion): completion(.failure(.stopped))

@@ -128,12 +128,13 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         for sender in senders { sender.hear(.cancel) }
         installing?(false)
         rewrite?.answer(.failure(.stopped))
-        for event in putOff { event.refuse() }
+        for event in putOff { event.refuse(context) }
         steps.next?.completion(.refused(.notLeader))
         giveUpForwarded { _ in true }
         for id in reads.keys.sorted() { fail(id) }
         for id in askers.keys.sorted() { refuse(id, .notLeader) }
         for read in barriers.close() { read.completion(.noQuorum) }
+        context.finalStatus.set(status)
         forget()
     }
 

@@ -11,9 +11,7 @@ extension AdminService {
     func upgrade(_ request: UpgradeRequest, _ caller: AdminCaller) async throws(Failure) -> UpgradeAnswer {
         let stack = try stack()
         let actor = try administrator(caller, try view(stack) { view throws(StoreError) in view.catalogue })
-        let status: ReplicaStatus = await withCheckedContinuation { continuation in
-            stack.replica.status { continuation.resume(returning: $0) }
-        }
+        let status: ReplicaStatus = await stack.replica.currentStatus()
         // Only the leader knows which members answer.
         guard status.raft.role == .leader else { throw Failure(refusal: .notLeader) }
         let known = runtime.configuration.knownLevel

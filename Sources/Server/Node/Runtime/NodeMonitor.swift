@@ -24,7 +24,6 @@ final class NodeMonitor: Sendable {
         let task = Task { [self] in
             while !Task.isCancelled {
                 runtime.audit.check()
-                // Nothing waits for the answer: a replica that stops gives none.
                 if let stack = runtime.stack { stack.replica.status { self.take($0, stack, runtime) } }
                 try? await Task.sleep(for: .seconds(1))
             }
