@@ -36,7 +36,7 @@ let common: [SwiftSetting] =
     + (isStrict ? [.treatAllWarnings(as: .error)] : [])
 /// For modules that parse bytes from a disk or a network: every unsafe expression is marked.
 let strict: [SwiftSetting] = [.strictMemorySafety()]
-/// For code that only waits for nodes and people. Optimising it would add a tenth to the first build.
+/// For code that serves no record, and only waits for nodes and people. It compiles in a third of the time.
 let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
 
 /// The product, layer by layer from the top. A module imports only modules below it; Tests/TidyTests checks this.
@@ -45,7 +45,7 @@ let product: [Target] = [
     program(
         "Sources/Tool/kho",
         uses: [
-            "Demo", "Standalone", "Inquiries", "Undo", "Transfer", "ClusterAdmin", "Authority", "Console", "OpenAPI",
+            "Demo", "Standalone", "Inquiries", "Undo", "Transfer", "Recovery", "ClusterAdmin", "Authority", "Console", "OpenAPI",
             "Imports", "Inference", "Reports", "Localization", "Tabular", "NodeFiles", "Replay", "Archive", "Backup",
             "Disclosures", "Store", "AdminClient", "AdminWire", "KhoClient", "Wire", "Tokens", "Catalogue", "Records",
             "Configuration", "Cryptography", "JSON", "Core", arguments,
@@ -72,7 +72,7 @@ let product: [Target] = [
     module(
         "Sources/Tool/Undo",
         uses: [
-            "Transfer", "ClusterAdmin", "Console", "Imports", "Inference", "Localization", "Tabular", "Replay",
+            "Transfer", "Recovery", "ClusterAdmin", "Console", "Imports", "Inference", "Localization", "Tabular", "Replay",
             "Archive", "Store", "AdminWire", "KhoClient", "Wire", "Access", "Catalogue", "Records", "Core",
         ]),
     module(
@@ -82,16 +82,23 @@ let product: [Target] = [
             "Records", "Cryptography", "JSON", "Core", "CKhoPlatform",
         ], settings: unoptimized),
     module(
+        "Sources/Tool/Recovery",
+        uses: [
+            "ClusterAdmin", "Console", "Localization", "NodeFiles", "Replay", "Archive", "Backup", "Disclosures",
+            "Store", "AdminClient", "AdminWire", "KhoClient", "Access", "Catalogue", "Records", "Volumes",
+            "Cryptography", "JSON", "Threads", "Core", "CKhoPlatform",
+        ], settings: unoptimized),
+    module(
         "Sources/Tool/ClusterAdmin",
         uses: [
-            "Authority", "Console", "Inference", "Localization", "Tabular", "NodeFiles", "Replay", "Archive", "Backup",
-            "Disclosures", "Store", "AdminClient", "AdminWire", "KhoClient", "Wire", "Access", "Catalogue", "Records",
-            "Volumes", "Configuration", "Cryptography", "JSON", "Threads", "Core", "CKhoPlatform",
+            "Authority", "Console", "Inference", "Localization", "Tabular", "NodeFiles", "Disclosures", "Store",
+            "AdminClient", "AdminWire", "KhoClient", "Wire", "Access", "Catalogue", "Records", "Volumes",
+            "Configuration", "Cryptography", "JSON", "Core",
         ], settings: unoptimized),
     module(
         "Sources/Tool/Authority",
         uses: ["Console", "Localization", "Backup", "AdminWire", "Cryptography", "Core"], settings: unoptimized),
-    module("Sources/Tool/LocalCluster", uses: ["Core"]),
+    module("Sources/Tool/LocalCluster", uses: ["Core"], settings: unoptimized),
     module(
         "Sources/Tool/Console",
         uses: [
@@ -117,7 +124,7 @@ let product: [Target] = [
         ]),
 
     // Formats: files, reports and languages.
-    module("Sources/Formats/OpenAPI", uses: ["Tabular", "Records", "Core"]),
+    module("Sources/Formats/OpenAPI", uses: ["Tabular", "Records", "Core"], settings: unoptimized),
     module("Sources/Formats/Imports", uses: ["Inference", "Tabular", "KhoClient", "Core"]),
     module("Sources/Formats/Inference", uses: ["Tabular", "Catalogue", "Records", "JSON", "Core"]),
     module("Sources/Formats/Reports", uses: ["Localization", "Tabular", "AdminWire", "Records", "Core"]),
@@ -140,7 +147,7 @@ let product: [Target] = [
             "NodeFiles", "QueryService", "Stewardship", "Replica", "Backup", "Disclosures", "Store", "AdminWire",
             "Wire", "ServerSockets", "Transport", "Tokens", "Access", "Catalogue", "Records", "Cryptography", "Threads",
             "Core", "CKhoPlatform", log, nio, tls,
-        ]),
+        ], settings: unoptimized),
     module(
         "Sources/Server/NodeFiles",
         uses: [
@@ -171,14 +178,13 @@ let product: [Target] = [
     module("Sources/Consensus/Peers", uses: ["Admission", "Transport", "Core", log, nio, tls]),
     module("Sources/Consensus/Admission", uses: ["Core"]),
     module(
-        "Sources/Consensus/Replay",
-        uses: ["Replica", "Archive", "Backup", "Store", "Catalogue", "Records", "Cryptography", "Core"]),
-    module(
         "Sources/Consensus/Replica",
         uses: ["Raft", "Archive", "SegmentLog", "Store", "Cryptography", "Threads", "Core", "CKhoPlatform"]),
     module("Sources/Consensus/Raft", uses: ["Core"]),
 
     // Storage: what is on disk.
+    module(
+        "Sources/Storage/Replay", uses: ["Archive", "Backup", "Store", "Catalogue", "Records", "Cryptography", "Core"]),
     module("Sources/Storage/Archive", uses: ["Backup", "Store", "Records", "Cryptography", "Core"]),
     module("Sources/Storage/Backup", uses: ["Cryptography", "Compression", "Core"]),
     module("Sources/Storage/Disclosures", uses: ["Records", "Cryptography", "Compression", "JSON", "Threads", "Core"]),
@@ -189,8 +195,8 @@ let product: [Target] = [
         uses: ["Core", "CKhoPlatform", "CLMDB"], exclude: ["Pages/README.md"], settings: strict),
 
     // Protocol: KHO/1 and its client.
-    module("Sources/Protocol/AdminClient", uses: ["AdminWire", "KhoClient", "Wire", "Core"]),
-    module("Sources/Protocol/AdminWire", uses: ["Wire", "Core"], settings: strict),
+    module("Sources/Protocol/AdminClient", uses: ["AdminWire", "KhoClient", "Wire", "Core"], settings: unoptimized),
+    module("Sources/Protocol/AdminWire", uses: ["Wire", "Core"], settings: strict + unoptimized),
     module("Sources/Protocol/KhoClient", uses: ["Wire", "Transport", "Records", "Core", nio, tls]),
     module("Sources/Protocol/Wire", uses: ["Records", "Core"], settings: strict),
     module("Sources/Protocol/TLSServer", uses: ["CTLSServer", "ServerSockets", "Transport", "Core", nio]),
@@ -253,7 +259,7 @@ let tools: [Target] = [
             "CLoadSockets", nio,
         ]),
     module("Bench/Profile", named: "BenchProfile", uses: ["Core", "BenchMeasure", "Harness"]),
-    module("Bench/Report", named: "BenchReport", uses: ["Core", "BenchMeasure"]),
+    module("Bench/Report", named: "BenchReport", uses: ["Reports", "Core", "BenchMeasure"]),
     module("Bench/Measure", named: "BenchMeasure", uses: [histogram]),
     cModule("Bench/CKhoCounters"),
     cModule("Bench/CWorkloads"),
@@ -271,7 +277,7 @@ let tools: [Target] = [
             "Faults", "Harness",
         ], exclude: ["Files"]),
     module("Cluster/Faults", uses: ["Core", "Harness"]),
-    module("Cluster/Checks", uses: ["JSON", "Core"]),
+    module("Cluster/Checks", uses: ["Core"]),
     module("Cluster/Harness", uses: ["LocalCluster"]),
 
     // The simulator, the exhaustive search and the crash rig.
@@ -297,7 +303,7 @@ let tools: [Target] = [
     program("Tests/ConformanceTests/kho-steps", uses: ["KhoClient", "JSON", "Core"]),
     module(
         "Tests/Support/TestArchive",
-        uses: ["Replay", "Replica", "Archive", "Backup", "Store", "Catalogue", "Records", "Cryptography", "Core"]),
+        uses: ["Replay", "Archive", "Backup", "Store", "Catalogue", "Records", "Cryptography", "Core"]),
     module("Tests/Support/TestTLS", uses: ["Wire", "Transport", "Core", "TestSupport", nio, tls]),
     module("Tests/Support/TestSupport", uses: ["Core", "CZlib"]),
     module("Tests/Support/TestSeed", uses: ["Core"]),
@@ -343,7 +349,7 @@ let testTargets: [Target] = [
     tests(
         "Tests/Tool/KhoTests",
         uses: [
-            "kho", "Inquiries", "Transfer", "ClusterAdmin", "Authority", "Console", "Imports", "Inference",
+            "kho", "Inquiries", "Transfer", "Recovery", "ClusterAdmin", "Authority", "Console", "Imports", "Inference",
             "Localization", "NodeFiles", "Replay", "Archive", "Backup", "Disclosures", "Store", "AdminClient",
             "AdminWire", "KhoClient", "Catalogue", "Records", "Volumes", "Cryptography", "JSON", "Threads", "Core",
             "TestArchive", arguments,
@@ -425,15 +431,15 @@ let testTargets: [Target] = [
             "Replica", "Raft", "Archive", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Threads",
             "Core", "CKhoPlatform", "Simulation", "SimulatedDisk",
         ]),
+    tests("Tests/Consensus/RaftTests", uses: ["Raft", "Core"], exclude: ["Transcripts"]),
+
+    // Storage.
     tests(
-        "Tests/Consensus/ReplayTests",
+        "Tests/Storage/ReplayTests",
         uses: [
             "Replay", "Archive", "Backup", "Store", "Catalogue", "Records", "Cryptography", "Core", "Harness",
             "TestArchive",
         ]),
-    tests("Tests/Consensus/RaftTests", uses: ["Raft", "Core"], exclude: ["Transcripts"]),
-
-    // Storage.
     tests(
         "Tests/Storage/ArchiveTests",
         uses: ["Archive", "Backup", "Store", "Records", "Cryptography", "Core", "CrashRig", "SimulatedDisk"]),
@@ -483,7 +489,7 @@ let testTargets: [Target] = [
             "Wire", "Records", "Configuration", "Core", "kho-bench", "BenchTargets", "BenchLoad", "BenchProfile",
             "BenchReport", "BenchMeasure", "Harness", "TestTLS", "TestSupport", arguments, nio, tls,
         ]),
-    tests("Tests/Bench/BenchReportTests", uses: ["Core", "BenchReport", "BenchMeasure"]),
+    tests("Tests/Bench/BenchReportTests", uses: ["Reports", "Core", "BenchReport", "BenchMeasure"]),
     tests(
         "Tests/Cluster/ScenarioTests",
         uses: [

@@ -26,7 +26,7 @@ enum ReplicaMessage: Equatable, Sendable {
     case snapshotDone(transfer: UInt64, installed: Bool)
     /// The sender's state is damaged, and one that shows at least this index shall take its place.
     case snapshotWanted(atLeast: LogIndex)
-    /// What the sender's state is, of a voter. `scheme`: of what the digest is made (`StateDigest.scheme`); others are not comparable.
+    /// What the sender's state is, of a voter. `scheme`: of what the digest is made (`DigestScheme.current`); others are not comparable.
     case stateDigest(scheme: UInt8, StateDigest)
     /// The leader has applied this step of a long job, and asks to be told when the receiver has.
     case stepQuestion(LogPosition)

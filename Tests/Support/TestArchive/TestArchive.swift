@@ -5,7 +5,6 @@ import Core
 import Cryptography
 import Records
 import Replay
-import Replica
 import Store
 
 /// A cluster's history, and an archive of it in a temporary folder. Entries are a second apart.
@@ -164,7 +163,7 @@ package final class TestArchive {
         var items: [PieceItem] = []
         for entry in log where indexes.contains(entry.index.rawValue) {
             if entry.index.rawValue % 5 == 1, let digest = digests[entry.index.previous] {
-                items.append(.digest(index: entry.index.previous, scheme: StateDigest.scheme, value: digest))
+                items.append(.digest(index: entry.index.previous, scheme: DigestScheme.current, value: digest))
             }
             items.append(.entry(entry))
         }

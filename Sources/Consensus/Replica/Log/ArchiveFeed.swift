@@ -1,6 +1,7 @@
 import Archive
 import Core
 import Raft
+import Store
 
 /// Hands the committed log and the state's digests to the archive, when that asks. Nothing is queued for an archive
 /// that does not ask, so it cannot delay a write. Owned by the loop.
@@ -51,7 +52,7 @@ struct ArchiveFeed {
         for entry in core.committedEntries(after: after, entriesMax: Self.entriesMax, bytesMax: Self.bytesMax) {
             guard entry.index <= through else { break }
             if digests.first?.index == entry.index.previous, let digest = digests.popFirst() {
-                items.append(.digest(index: digest.index, scheme: StateDigest.scheme, value: digest.value))
+                items.append(.digest(index: digest.index, scheme: DigestScheme.current, value: digest.value))
             }
             items.append(.entry(entry))
         }

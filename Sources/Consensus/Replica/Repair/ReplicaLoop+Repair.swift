@@ -1,5 +1,6 @@
 import Core
 import Raft
+import Store
 
 /// A damaged state, out of service until another replica's takes its place.
 extension ReplicaLoop {
@@ -44,7 +45,7 @@ extension ReplicaLoop {
         guard !repair.isUnderWay else { return }
         comparison.note(digest)
         archive?.note(digest)
-        let message = ReplicaMessage.stateDigest(scheme: StateDigest.scheme, digest)
+        let message = ReplicaMessage.stateDigest(scheme: DigestScheme.current, digest)
         if core.membership.isVoter(options.node) {
             for member in core.membership.members where member.id != options.node { context.send(message, to: member.id) }
         }
@@ -52,7 +53,7 @@ extension ReplicaLoop {
     }
 
     func compare(_ digest: StateDigest, scheme: UInt8, from node: NodeID) {
-        guard scheme == StateDigest.scheme, core.membership.isVoter(node) else { return }
+        guard scheme == DigestScheme.current, core.membership.isVoter(node) else { return }
         comparison.hear(digest, from: node)
         judge()
     }

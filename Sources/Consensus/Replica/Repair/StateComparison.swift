@@ -4,10 +4,6 @@ import Raft
 
 /// What a state is at an index: a digest of all that its entries have made of it.
 package struct StateDigest: Equatable, Sendable {
-    /// Of what digests are made. Another number where a newer version makes them of something else, or stores other bytes for the same entries: the two are not compared while nodes
-    /// are upgraded one by one, so a node that is astray then is found when as many as make a majority speak of the same.
-    package static let scheme: UInt8 = 3
-
     let index: LogIndex
     let value: Digest
 }

@@ -16,7 +16,8 @@ extension ChangeOutcome {
         }
     }
 
-    static let lineColumns: [Table.Column] = [
+    /// The columns of a table of changes.
+    package static let lineColumns: [Table.Column] = [
         .init("KIND", "kind", .words), .init("CODE", "code"), .init("CHANGE", "change", .words),
         .init("EFFECT", "effect", .words),
         .init("DETAIL", "detail", shown: sentence),

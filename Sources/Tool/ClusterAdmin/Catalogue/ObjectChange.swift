@@ -18,14 +18,14 @@ package struct ObjectChange: Equatable, Sendable {
     package var place: String?
 
     /// The code by which a node answers: `agency/system` for a principal.
-    var code: String {
+    package var code: String {
         // YAML reads a code such as 219 as a number.
         func text(_ name: String) -> String { document[name]?.string ?? document[name]?.int.map { String($0) } ?? "?" }
         return kind == .principal ? "\(text("agency"))/\(text("code"))" : text("code")
     }
 
     /// Kind and code, as `ChangedObject.objectName`.
-    var objectName: String { "\(kind.name) \(code)" }
+    package var objectName: String { "\(kind.name) \(code)" }
 
     /// The change as a node takes it.
     package var request: ApplyRequest {
@@ -98,6 +98,17 @@ extension [ObjectChange] {
                     remedy: "give one of them another code, or join them"
                 ).at(place)
             }
+        }
+    }
+
+    /// A warning for each agreement that has the action `export` without `scan`, and so allows no export.
+    package var exportWarnings: [Message] {
+        compactMap { change -> Message? in
+            let actions = change.document["actions"]?.array ?? []
+            guard change.kind == .agreement, actions.contains("export"), !actions.contains("scan") else { return nil }
+            let warning: Message = "the action export allows nothing; kho export needs scan"
+            // A proposal has no code yet.
+            return change.document["code"] == nil ? warning : "\(Message("agreement \(change.code)")): \(warning)"
         }
     }
 

@@ -6,7 +6,7 @@ import KhoClient
 /// Every object of a cluster's catalogue, as the documents that `kho apply` takes.
 package struct WholeCatalogue: Equatable, Sendable {
     /// The objects by kind, and within a kind in the order of their making.
-    var objects: [ObjectChange]
+    package var objects: [ObjectChange]
 
     /// A line for each object that none of the changes names.
     package func lines(notNamedBy changes: [ObjectChange]) -> [ChangeLine] {

@@ -172,7 +172,7 @@ package struct FormerMembers {
 
 extension KhoTLS {
     /// A node's own certificate. Whoever answers is known by its certificate's cluster, whatever host that names.
-    init(ownOf configuration: NodeConfiguration) {
+    package init(ownOf configuration: NodeConfiguration) {
         let files = configuration.tls
         self.init(certificate: files.certificate, key: files.key, authority: files.ca, verifiesHost: false)
     }

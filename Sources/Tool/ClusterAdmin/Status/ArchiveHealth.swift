@@ -1,5 +1,6 @@
 import AdminWire
 import Console
+import Core
 
 /// The row `archive` of `kho cluster health`. One storage node that archives well is enough, since all have the same
 /// log. Each query node has lines of its own, and each drill checks its own node's transport.
@@ -21,8 +22,6 @@ struct ArchiveHealth {
     /// The command that shows the logs of `kho start`, which has no services to name.
     var logs: String? = ServiceAdvice.current.logs?.description
 
-    private static let lagSecondsWarned: Int64 = 2 * 60
-    private static let lagSecondsMax: Int64 = 15 * 60
     private static let secondsWithoutBackupMax: Int64 = 2 * 3_600
     private static let drillSecondsMax: Int64 = 48 * 3_600
     /// A backup is stored daily, and a bucket keeps it for three days at least.
@@ -57,10 +56,10 @@ struct ArchiveHealth {
         if archive.trouble != nil {
             findings.append(Finding(text: "\(name) cannot archive: see its alarm ARCHIVE", fails: true))
         }
-        if archive.lagSeconds > Self.lagSecondsWarned {
+        if archive.lagSeconds > Limits.archiveLagSecondsWarned {
             let command: String = logs ?? "journalctl -u kho-archive"
             let text: String = "the archive of \(name) lags by \(Self.age(archive.lagSeconds)): \(command)"
-            findings.append(Finding(text: text, fails: archive.lagSeconds > Self.lagSecondsMax))
+            findings.append(Finding(text: text, fails: archive.lagSeconds > Limits.archiveLagSecondsMax))
         }
         if let seconds = archive.secondsWithoutBackup {
             let command: String = logs ?? "systemctl start kho-backup"

@@ -23,7 +23,7 @@ extension CommandError {
         case .wrongKey(let folder):
             self = .badData(
                 "the archive \(folder) was encrypted with another key",
-                remedy: "--key with the key that the node had when the backup was made")
+                remedy: "--backup-key with the key that the node had when the backup was made")
         case .noSuchCluster(let name, let clusters):
             self = .usage("the archive has no cluster \(name)", remedy: "another archive, or one of these clusters")
             details = clusters.map(\.line)
@@ -85,7 +85,8 @@ extension ArchiveFault: MessageError {
     /// Names the key first if it does not open one of the files: it may be a copy from before a rotation.
     package static func remedy(for faults: [ArchiveFault], otherwise: Message) -> Message {
         let lacksKey: Bool = faults.contains { [.backup(.wrongKey), .piece(.frames(.wrongKey))].contains($0.cause) }
-        return lacksKey ? "--key with a file that has the keys of all rotations, or else \(otherwise)" : otherwise
+        guard lacksKey else { return otherwise }
+        return "--backup-key with a file that has the keys of all rotations, or else \(otherwise)"
     }
 
     /// What is wrong, without the path.

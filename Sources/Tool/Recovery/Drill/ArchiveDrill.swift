@@ -28,8 +28,8 @@ package struct ArchiveDrill {
     /// What the drill cannot judge, and the accepted losses.
     package private(set) var warnings: [Message] = []
 
-    /// Milliseconds for which a backup or a mark may be ahead of the pieces: the lag at which health fails.
-    private static let lagMillisecondsMax: Int64 = 15 * 60_000
+    /// Milliseconds for which a backup or a mark may be ahead of the pieces.
+    private static let lagMillisecondsMax: Int64 = Limits.archiveLagSecondsMax * 1_000
 
     /// Reads nothing yet.
     ///

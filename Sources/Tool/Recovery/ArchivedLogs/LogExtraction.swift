@@ -58,7 +58,7 @@ package struct LogExtraction {
         if names.isEmpty, let refusal {
             throw .badData(
                 "no archived log in \(archive.path) can be read", details: [refusal],
-                remedy: "--key with the file that kho node backup-key created")
+                remedy: "--backup-key with the file that kho node backup-key created")
         }
         guard Set(names.values).count > 1 else { return }
         let list: String = names.map { "\($1) (\($0))" }.sorted().joined(separator: ", ")

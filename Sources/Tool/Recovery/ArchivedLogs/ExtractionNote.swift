@@ -1,3 +1,4 @@
+import ClusterAdmin
 import Console
 import Core
 import JSON

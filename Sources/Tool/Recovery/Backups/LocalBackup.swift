@@ -1,6 +1,7 @@
 import AdminClient
 import Archive
 import Backup
+import ClusterAdmin
 import Console
 import Core
 import Glibc

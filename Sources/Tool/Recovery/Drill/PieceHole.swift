@@ -13,8 +13,6 @@ struct PieceHole {
 
     /// A transport stores about so many pieces at once, in any order.
     private static let parallelPieces: Int = 4
-    /// How long it may take for them: the lag at which health warns.
-    private static let transportMilliseconds: Int64 = 2 * 60_000
     /// A store expires the pieces of its oldest days in any order.
     static let expiringDays: Int32 = 3
 
@@ -39,7 +37,7 @@ struct PieceHole {
     ///   - isOld: the hole is before the drill's days.
     func isExcused(_ span: PieceSpan, isOld: Bool, now: Int64) -> Bool {
         let isAtEnd: Bool = laterPieces <= Self.parallelPieces
-        guard isOld else { return isAtEnd && now - span.lastTime.milliseconds < Self.transportMilliseconds }
+        guard isOld else { return isAtEnd && now - span.lastTime.milliseconds < Limits.archiveLagSecondsWarned * 1_000 }
         // At an old end, the node was lost with its outbox.
         let day: LocalDay = LocalDay(at: span.firstTime.milliseconds)
         return isAtEnd || !DrillPlan.isBefore(LocalDay(rawValue: day.rawValue - Self.expiringDays + 1), firstPiece.path)

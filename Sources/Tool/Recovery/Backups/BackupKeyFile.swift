@@ -44,7 +44,7 @@ package struct BackupKeyFile {
         defer { FileLock.release(lock) }
         guard status.st_mode & S_IFMT == S_IFREG, status.st_nlink == 1, kho_has_access_list(target) == 0 else {
             throw .file(
-                "\(path) is not replaced: it has a hard link or an access control list, or is no regular file",
+                "\(path) is not replaced: it has a hard link or an access control list, or is not a regular file",
                 remedy: "run the command on a copy, then write that over the file with cp")
         }
         let before: BackupKey = try read()

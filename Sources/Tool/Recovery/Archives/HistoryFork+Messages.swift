@@ -19,7 +19,9 @@ extension HistoryFork {
     package var error: CommandError {
         .checkFailed(
             Self.finding, details: [evidence],
-            remedy: "begin a new archive: see kho cluster health, and docs/operating/archive.md#after-data-was-put-back"
-        )
+            remedy: """
+                begin a new archive: with outbox = false rename its directory, otherwise stop all nodes and run \
+                kho node recover on the last leader
+                """)
     }
 }

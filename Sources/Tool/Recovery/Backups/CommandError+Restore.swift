@@ -9,7 +9,7 @@ extension CommandError {
     package static func restoring(_ error: RestoreError, file: String, check: Bool) -> CommandError {
         let remedy: Message
         switch error {
-        case .backup(.wrongKey): remedy = "--key with the key that the node had when the backup was made"
+        case .backup(.wrongKey): remedy = "--backup-key with the key that the node had when the backup was made"
         case .backup(.unreadable): remedy = "ls -l \(shell: file)"
         case .backup, .content: remedy = "another backup, or copy the file again"
         case .notAStorageNode: remedy = "restore to a storage node, then add this one with kho member add"

@@ -1,6 +1,7 @@
 import Access
 import AdminWire
 import Catalogue
+import ClusterAdmin
 import Console
 import Core
 import Records

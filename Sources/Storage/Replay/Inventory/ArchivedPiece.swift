@@ -2,7 +2,7 @@ import Archive
 import Backup
 import Core
 import Cryptography
-import Replica
+import Store
 
 /// A piece of the log in an archive. A month has a million of them, so they share their strings.
 package struct ArchivedPiece: Equatable, Sendable {
@@ -53,7 +53,7 @@ package struct PieceContent: Sendable {
                     switch item {
                     case .entry(let entry): entries.append(entry)
                     case .digest(let index, let scheme, let value):
-                        if scheme == StateDigest.scheme { digests.append((index, value)) }
+                        if scheme == DigestScheme.current { digests.append((index, value)) }
                     }
                 }
             }

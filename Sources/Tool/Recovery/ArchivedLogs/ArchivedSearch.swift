@@ -1,4 +1,5 @@
 import AdminWire
+import ClusterAdmin
 import Console
 import Core
 import Disclosures
