@@ -1,5 +1,6 @@
 import BenchMeasure
 import Foundation
+import Reports
 
 /// Several targets under the same work for a person: a self-contained HTML file, the contents of the comparison's `report.html`.
 package enum ComparisonReport {
@@ -34,11 +35,11 @@ package enum ComparisonReport {
     }
 
     /// Beside each promise the figures that were paid for it: the medians at the shape with the most under way.
-    private static func promises(_ view: ComparisonView) -> Markup {
-        var rows: [(target: TargetDescription, figures: [Markup])] = []
+    private static func promises(_ view: ComparisonView) -> HTML {
+        var rows: [(target: TargetDescription, figures: [HTML])] = []
         for target in view.targets {
             for promise in view.promises(of: target.name) {
-                let figures = promise.workloads.compactMap { workload -> Markup? in
+                let figures = promise.workloads.compactMap { workload -> HTML? in
                     let shapes = view.shapes(of: workload).filter { shape in view.cells(workload, shape).contains { $0.target == target } }
                     guard let shape = shapes.last(where: { !$0.isOpen }) ?? shapes.last,
                         let cell = view.cells(workload, shape).first(where: { $0.target == target }) else { return nil }
@@ -52,8 +53,8 @@ package enum ComparisonReport {
             + Background.promises(rows, columns: [.words("operations a second, median")]).markup + Background.configuration(of: rows.map(\.target))
     }
 
-    private static func rates(_ view: ComparisonView, _ page: inout Page) -> Markup {
-        view.workloads.map { workload -> Markup in
+    private static func rates(_ view: ComparisonView, _ page: inout Page) -> HTML {
+        view.workloads.map { workload -> HTML in
             let shapes = view.shapes(of: workload).filter(\.isOpen)
             let lines = view.targets.map { target in
                 RatePlot.Line(series: target, points: shapes.flatMap { shape in
@@ -83,13 +84,13 @@ package enum ComparisonReport {
         }.joined("")
     }
 
-    private static func percentiles(_ view: ComparisonView, _ page: inout Page) -> Markup {
-        view.workloads.map { workload -> Markup in
-            let pictures = view.shapes(of: workload).map { shape -> Markup in
+    private static func percentiles(_ view: ComparisonView, _ page: inout Page) -> HTML {
+        view.workloads.map { workload -> HTML in
+            let pictures = view.shapes(of: workload).map { shape -> HTML in
                 let runs = view.cells(workload, shape).compactMap { cell in view.typical(cell).map { (cell.target, $0.result) } }
                 // Kinds of operations are not mixed: a read and a write are different questions.
                 let kinds = runs.first?.1.operations.map(\.kind) ?? []
-                return kinds.map { kind -> Markup in
+                return kinds.map { kind -> HTML in
                     let curves = runs.compactMap { series, run in
                         run.operations.first { $0.kind == kind }.map { PercentilePlot.Curve(series: series, latencies: $0.reported) }
                     }
@@ -115,17 +116,17 @@ package enum ComparisonReport {
         table.rows = curves.map { curve in
             let all = curve.latencies
             let times = [all.p50, all.p90, all.p95, all.p99, all.p999, all.p9999, all.max]
-            return ["\(curve.series.name)"] + times.map { "\(Numbers.optional($0) { unit.figure(Double($0)) })" as Markup }
+            return ["\(curve.series.name)"] + times.map { "\(Numbers.optional($0) { unit.figure(Double($0)) })" as HTML }
         }
         return table
     }
 
-    private static func time(_ view: ComparisonView, _ page: inout Page) -> Markup {
-        view.workloads.map { workload -> Markup in
-            shownOverTime(workload, view).map { shape -> Markup in
-                let pictures = view.cells(workload, shape).compactMap { cell -> Markup? in
+    private static func time(_ view: ComparisonView, _ page: inout Page) -> HTML {
+        view.workloads.map { workload -> HTML in
+            shownOverTime(workload, view).map { shape -> HTML in
+                let pictures = view.cells(workload, shape).compactMap { cell -> HTML? in
                     guard let (run, result) = view.typical(cell) else { return nil }
-                    return result.drawnSeries.compactMap { kind, points -> Markup? in
+                    return result.drawnSeries.compactMap { kind, points -> HTML? in
                         let name: String = cell.target.name + (result.readSeries == nil ? "" : ", \(kind)")
                         let plot = TimePlot(
                             title: "\(name), \(workload), \(shape.title), over time", points: points,
@@ -154,7 +155,7 @@ package enum ComparisonReport {
         return hasEvents ? shapes : [shapes.last { !$0.isOpen }, shapes.last { $0.isOpen }].compactMap { $0 }
     }
 
-    private static func checks(_ view: ComparisonView) -> Markup {
+    private static func checks(_ view: ComparisonView) -> HTML {
         let all = view.comparison.runs.flatMap { view.results[$0.folder]?.checks ?? [] }
         guard !all.isEmpty else { return "<p>\(view.results.isEmpty ? "What was checked stood in the folders of the runs; what failed stands above" : "Nothing was checked").</p>" }
         guard all.allSatisfy(\.passed) else { return "<p>\(all.filter(\.passed).count) of \(all.count) checks held:</p>\(failing(view).markup)" }
@@ -179,7 +180,7 @@ package enum ComparisonReport {
         return "./\(path)/report.html"
     }
 
-    private static func everyRun(_ view: ComparisonView, isAlone: Bool) -> Markup {
+    private static func everyRun(_ view: ComparisonView, isAlone: Bool) -> HTML {
         var table = Table(
             caption: "In the order in which they ran.\(view.results.isEmpty || isAlone ? "" : " A link leads to the run’s own report.")",
             columns: [
@@ -187,7 +188,7 @@ package enum ComparisonReport {
                 .figures("processor time<br>an operation"), .words("folder"),
             ])
         table.rows = view.comparison.runs.map { run in
-            func time(_ value: UInt64?) -> Markup { "\(Numbers.optional(value) { Numbers.duration(nanoseconds: $0) })" }
+            func time(_ value: UInt64?) -> HTML { "\(Numbers.optional(value) { Numbers.duration(nanoseconds: $0) })" }
             let isThere = view.results[run.folder] != nil && !isAlone
             return [
                 "\(run.round)", "\(run.workload)", "\(run.target)", "<span class=\"nowrap\">\(Shape(run.shape).short)</span>", "\(Numbers.figure(run.perSecond))",
@@ -199,7 +200,7 @@ package enum ComparisonReport {
     }
 }
 
-extension Markup {
+extension HTML {
     /// With an introduction, if there is anything to introduce.
-    fileprivate func prefixed(by introduction: Markup) -> Markup { isEmpty ? self : introduction + self }
+    fileprivate func prefixed(by introduction: HTML) -> HTML { isEmpty ? self : introduction + self }
 }

@@ -1,4 +1,5 @@
 import BenchMeasure
+import Reports
 
 /// The access path in one process for a person: a self-contained HTML file, the contents of the folder's `report.html`.
 package enum EngineReport {
@@ -12,7 +13,7 @@ package enum EngineReport {
         return page.html
     }
 
-    private static func lead(of result: EngineResult) -> Markup {
+    private static func lead(of result: EngineResult) -> HTML {
         """
         <p class="lead">On \(Numbers.count(result.records, "record")) of \(Numbers.figure(result.recordBytes)) bytes as they lie in LMDB, one thread took the bytes of
         requests’ frames apart, found the plan of the right, read and verified the record, masked it and wrote the bytes of the answer’s frame, without sockets, TLS
@@ -23,13 +24,13 @@ package enum EngineReport {
     }
 
     /// What was measured and found, for a report of more than this.
-    static func summary(of result: EngineResult) -> Markup { lead(of: result) + figures(result).markup }
+    static func summary(of result: EngineResult) -> HTML { lead(of: result) + figures(result).markup }
 
     /// A picture for each unit: a record that a scan passes over is not a GET.
-    private static func pictures(_ result: EngineResult, _ page: inout Page) -> Markup {
+    private static func pictures(_ result: EngineResult, _ page: inout Page) -> HTML {
         var units: [String] = []
         for figure in result.figures where !units.contains(figure.unit) { units.append(figure.unit) }
-        let drawings = units.map { unit -> Markup in
+        let drawings = units.map { unit -> HTML in
             let bars = result.figures.filter { $0.unit == unit && $0.median > 0 }.enumerated().map { place, figure in
                 let rounds = figure.nanoseconds.enumerated().map { (round: $0.offset + 1, perSecond: 1e9 / max($0.element, 1e-3)) }
                 return ThroughputBars.Bar(series: Series(name: figure.name, position: place), rounds: rounds, median: 1e9 / figure.median)
@@ -56,7 +57,7 @@ package enum EngineReport {
         return table
     }
 
-    private static let reading: Markup = """
+    private static let reading: HTML = """
         <ul>
         <li><b>GET</b>: a request answered. <b>Record examined</b>: a record that a scan passes over, shown or not.
         <b>Record put</b>: written by LMDB alone, or applied by the state machine, 4,096 to a transaction, without a log or a sync. Each replica does that for each record that a cluster takes, so a machine

@@ -1,4 +1,5 @@
 import BenchMeasure
+import Reports
 
 /// One run for a person: a self-contained HTML file, the contents of the run's `report.html`.
 package enum RunReport {
@@ -22,20 +23,20 @@ package enum RunReport {
         return page.html
     }
 
-    private static func head(of run: RunResult) -> Markup {
-        let failures = (run.checks + (run.limits ?? [])).filter { !$0.passed }.map { "<b>\($0.name)</b>: \($0.detail)" as Markup }
+    private static func head(of run: RunResult) -> HTML {
+        let failures = (run.checks + (run.limits ?? [])).filter { !$0.passed }.map { "<b>\($0.name)</b>: \($0.detail)" as HTML }
         return Prose.when(run.beganAt, run.environment) + Boxes.failures(failures) + Boxes.warnings(run.warnings.map { "\($0)" })
             + Prose.lead(of: run) + tiles(run)
     }
 
     /// The figures that are asked for first; of the first kind of operation, for which the work was made.
-    private static func tiles(_ run: RunResult) -> Markup {
+    private static func tiles(_ run: RunResult) -> HTML {
         guard let main = run.operations.first else { return "" }
-        func tile(_ name: String, _ figure: Markup) -> Markup { "<div><dt>\(name)</dt><dd>\(figure)</dd></div>" }
-        func time(_ value: UInt64?) -> Markup { "\(Numbers.optional(value) { Numbers.duration(nanoseconds: $0) })" }
+        func tile(_ name: String, _ figure: HTML) -> HTML { "<div><dt>\(name)</dt><dd>\(figure)</dd></div>" }
+        func time(_ value: UInt64?) -> HTML { "\(Numbers.optional(value) { Numbers.duration(nanoseconds: $0) })" }
         let errors = run.operations.reduce(0) { $0 &+ $1.errors }
-        let others: [Markup] = run.operations.dropFirst().map { tile("\($0.kind), p99", time($0.reported.p99)) }
-        let cost: Markup = run.processorNanoseconds.map { tile("processor time, an operation", "\(Numbers.duration(nanoseconds: $0))") } ?? ""
+        let others: [HTML] = run.operations.dropFirst().map { tile("\($0.kind), p99", time($0.reported.p99)) }
+        let cost: HTML = run.processorNanoseconds.map { tile("processor time, an operation", "\(Numbers.duration(nanoseconds: $0))") } ?? ""
         return """
             <dl class="tiles">\(tile(main.kind, "\(Numbers.figure(main.perSecond)) <small>a second</small>"))\
             \(tile("\(main.kind), p50", time(main.reported.p50)))\(tile("\(main.kind), p99", time(main.reported.p99)))\
@@ -43,7 +44,7 @@ package enum RunReport {
             """
     }
 
-    private static func percentiles(_ run: RunResult, _ series: [Series], _ page: inout Page) -> Markup {
+    private static func percentiles(_ run: RunResult, _ series: [Series], _ page: inout Page) -> HTML {
         var curves: [PercentilePlot.Curve] = []
         for (one, operation) in zip(series, run.operations) {
             if operation.response != nil { curves.append(.init(series: one, latencies: operation.service, isSecondary: true)) }
@@ -62,7 +63,7 @@ package enum RunReport {
                 """)
     }
 
-    private static func time(_ run: RunResult, _ kind: String, _ series: [SeriesPoint], _ page: inout Page) -> Markup {
+    private static func time(_ run: RunResult, _ kind: String, _ series: [SeriesPoint], _ page: inout Page) -> HTML {
         let name = run.load.model == .open ? "response time" : "service time"
         let plot = TimePlot(
             title: "Throughput and latency over time", points: series, latencyName: name, throughput: Series(name: kind, position: 0),
@@ -70,7 +71,7 @@ package enum RunReport {
         guard let drawing = plot.drawing else { return "<p>The measurement was too short for a curve.</p>" }
         var table = Table(columns: ["second", "operations", "errors", "p50", "p99", "longest"].map { .figures($0) } + [.words("what was done")])
         table.rows = series.map { point in
-            func time(_ value: UInt64?) -> Markup { "\(Numbers.optional(value) { Numbers.duration(nanoseconds: $0) })" }
+            func time(_ value: UInt64?) -> HTML { "\(Numbers.optional(value) { Numbers.duration(nanoseconds: $0) })" }
             return [
                 "\(point.second)", "\(Numbers.whole(point.operations))", "\(Numbers.whole(point.errors))", time(point.p50), time(point.p99), time(point.max),
                 "\(point.event ?? "")",
@@ -84,7 +85,7 @@ package enum RunReport {
     }
 
     /// Empty if fewer than two seconds have a p99.
-    private static func rates(_ run: RunResult, _ kind: String, _ series: [SeriesPoint], _ page: inout Page) -> Markup {
+    private static func rates(_ run: RunResult, _ kind: String, _ series: [SeriesPoint], _ page: inout Page) -> HTML {
         // Of a second that was not measured whole, or in which requests failed, the rate is not the target's.
         let whole = series.filter { $0.errors == 0 && Double($0.second + 1) <= run.seconds.measure }
         let points = whole.map { RatePlot.Point(round: $0.second, offered: Double($0.operations), answered: Double($0.operations), p99: $0.p99) }
@@ -97,7 +98,7 @@ package enum RunReport {
             caption: "Each dot is a whole second without errors, all \(kind) together. The figures are in the table of the picture over time.")
     }
 
-    private static func figures(_ run: RunResult) -> Markup {
+    private static func figures(_ run: RunResult) -> HTML {
         let isOpen = run.load.model == .open
         let hasDenied = run.operations.contains { $0.denied > 0 }, hasAbsent = run.operations.contains { ($0.absent ?? 0) > 0 }
         let unit = TimeUnit.shared(by: run.operations.flatMap { [$0.service.p50, $0.response?.p50].compactMap { $0 } })
@@ -110,7 +111,7 @@ package enum RunReport {
         var table = Table(caption: "Times in \(unit.rawValue).\(denied)", columns: columns)
         for operation in run.operations {
             table.groupStarts.insert(table.rows.count)
-            var cells: [Markup] = [
+            var cells: [HTML] = [
                 "\(operation.kind)", "\(Numbers.whole(operation.succeeded))", "\(Numbers.figure(operation.perSecond))", "\(Numbers.whole(operation.errors))",
             ]
             if hasDenied { cells.append("\(Numbers.whole(operation.denied))") }
@@ -118,34 +119,34 @@ package enum RunReport {
             if isOpen { cells += ["\(Numbers.whole(operation.late))", "\(Numbers.whole(operation.skipped))", operation.response == nil ? "service" : "response"] }
             table.rows.append(cells + times(operation.reported, unit))
             if operation.response != nil {
-                let blank = [Markup](repeating: "", count: cells.count - 1)
+                let blank = [HTML](repeating: "", count: cells.count - 1)
                 table.rows.append(blank + ["service"] + times(operation.service, unit))
             }
         }
         return table.markup + failures(run) + errors(run)
     }
 
-    private static func times(_ latencies: Latencies, _ unit: TimeUnit) -> [Markup] {
+    private static func times(_ latencies: Latencies, _ unit: TimeUnit) -> [HTML] {
         let percentiles = [latencies.p50, latencies.p90, latencies.p95, latencies.p99, latencies.p999, latencies.p9999]
         let mean = latencies.samples == 0 ? Numbers.absent : unit.figure(latencies.mean)
         let longest = latencies.samples == 0 ? Numbers.absent : unit.figure(Double(latencies.max))
         return ["\(mean)"] + percentiles.map { "\(Numbers.optional($0) { unit.figure(Double($0)) })" } + ["\(longest)"]
     }
 
-    private static func failures(_ run: RunResult) -> Markup {
+    private static func failures(_ run: RunResult) -> HTML {
         var table: Table = Table(columns: [.words("error"), .words("endpoint"), .figures("requests")])
         table.rows = (run.failures ?? []).map { ["\($0.error)", "\($0.endpoint)", "\(Numbers.whole($0.count))"] }
         return table.rows.isEmpty ? "" : "<h3>Errors by number and endpoint</h3>\n\(table.markup)"
     }
 
-    private static func errors(_ run: RunResult) -> Markup {
-        run.operations.filter { !$0.errorSamples.isEmpty }.map { operation -> Markup in
-            "<h3>First errors of \(operation.kind)</h3>\n<ul>\(operation.errorSamples.map { "<li>\($0)</li>" as Markup })</ul>\n"
+    private static func errors(_ run: RunResult) -> HTML {
+        run.operations.filter { !$0.errorSamples.isEmpty }.map { operation -> HTML in
+            "<h3>First errors of \(operation.kind)</h3>\n<ul>\(operation.errorSamples.map { "<li>\($0)</li>" as HTML })</ul>\n"
         }.joined("")
     }
 
     /// Empty unless the result is merged.
-    private static func generators(_ run: RunResult) -> Markup {
+    private static func generators(_ run: RunResult) -> HTML {
         guard let generators = run.generators, generators.count > 1 else { return "" }
         var table = Table(
             caption: "Connections, rates and samples are those of all generators together. The machine that is described below is the first one’s.",
@@ -154,12 +155,12 @@ package enum RunReport {
         return table.markup
     }
 
-    private static func stages(_ run: RunResult) -> [(String, Markup)] {
+    private static func stages(_ run: RunResult) -> [(String, HTML)] {
         let seconds = run.seconds
         let ceiling = run.ceilingPerSecond.map { "\(Numbers.figure($0)) a second against a server that knows nothing" } ?? Numbers.absent
-        let leased: [(String, Markup)] = run.leasedShare.map { [("reads that a lease answered", "\(Numbers.figure($0 * 100)) %")] } ?? []
-        let stolen: [(String, Markup)] = run.stolenShare.map { [("processors' time that the machine's host withheld", "\(Numbers.figure($0 * 100)) %")] } ?? []
-        let restored: [(String, Markup)] = run.restoredBytes.map { [("files that the system had let go, read again before", "\(Numbers.bytes(UInt64(clamping: $0)))")] } ?? []
+        let leased: [(String, HTML)] = run.leasedShare.map { [("reads that a lease answered", "\(Numbers.figure($0 * 100)) %")] } ?? []
+        let stolen: [(String, HTML)] = run.stolenShare.map { [("processors' time that the machine's host withheld", "\(Numbers.figure($0 * 100)) %")] } ?? []
+        let restored: [(String, HTML)] = run.restoredBytes.map { [("files that the system had let go, read again before", "\(Numbers.bytes(UInt64(clamping: $0)))")] } ?? []
         return leased + stolen + restored + [
             ("threads of the generator", "\(run.load.threads)"), ("its ceiling in this shape", "\(ceiling)"),
             (
@@ -172,14 +173,14 @@ package enum RunReport {
         ]
     }
 
-    private static func usage(_ run: RunResult) -> [(String, Markup)] {
+    private static func usage(_ run: RunResult) -> [(String, HTML)] {
         guard let usage = run.usage else { return [] }
-        var rows: [(String, Markup)] = []
+        var rows: [(String, HTML)] = []
         let each = run.processorNanoseconds.map { ", \(Numbers.duration(nanoseconds: $0)) for each operation" } ?? ""
         rows.append(("processor time of the target", "\(Numbers.seconds(usage.processorSeconds))\(each)"))
         let anonymous = usage.anonymousBytes.map { ", of them \(Numbers.bytes($0)) heap and stacks" } ?? ""
         rows.append(("memory of the target", "\(Numbers.bytes(usage.residentBytes)) resident\(anonymous)"))
-        if !usage.byProcess.isEmpty { rows.append(("by process", usage.byProcess.map { "\($0)" as Markup }.joined("<br>"))) }
+        if !usage.byProcess.isEmpty { rows.append(("by process", usage.byProcess.map { "\($0)" as HTML }.joined("<br>"))) }
         return rows
     }
 }

@@ -1,7 +1,6 @@
 import Core
-import JSON
 
-/// A line of a history: a JSON object whose members are texts, whole numbers from 0 up, and true. No more of JSON is read or written.
+/// A line of a history: a JSON object whose members are texts, whole numbers from 0 up, and true. No more of JSON is read.
 struct FlatObject: Equatable {
     enum Value: Equatable {
         case number(UInt64)
@@ -11,33 +10,7 @@ struct FlatObject: Equatable {
 
     private(set) var members: [(name: String, value: Value)] = []
 
-    init() {}
-
     static func == (a: FlatObject, b: FlatObject) -> Bool { a.members.elementsEqual(b.members) { $0.name == $1.name && $0.value == $1.value } }
-
-    mutating func add(_ name: String, _ value: UInt64) { members.append((name, .number(value))) }
-    mutating func add(_ name: String, _ value: String) { members.append((name, .text(value))) }
-    mutating func add(_ name: String) { members.append((name, .yes)) }
-
-    // MARK: Writing
-
-    /// The object's bytes without a line feed.
-    func encoded() -> [UInt8] {
-        var json = JSONText(.minimal)
-        json.begin()
-        for member in members {
-            json.name(member.name)
-            switch member.value {
-            case let .number(number): json.unsigned(number)
-            case let .text(text): json.string(text)
-            case .yes: json.bool(true)
-            }
-        }
-        json.end()
-        return json.bytes
-    }
-
-    // MARK: Reading
 
     struct Malformed: Error {
         let what: String

@@ -23,70 +23,7 @@ package enum HistoryEvent: Equatable, Sendable {
     /// The version of the format.
     static let version: UInt64 = 1
 
-    // MARK: Writing
-
-    /// The line without its line feed.
-    func encoded() -> [UInt8] {
-        var line = FlatObject()
-        switch self {
-        case let .header(text):
-            line.add("history", Self.version)
-            line.add("by", text)
-        case let .call(operation): Self.write(operation, into: &line)
-        case let .answer(name, at, answer): Self.write(answer, of: name, at: at, into: &line)
-        case let .final(key, at, value, modified, index):
-            line.add("final", key)
-            line.add("at", at)
-            if value != 0 { line.add("value", value) }
-            if let modified { line.add("modified", modified) }
-            if let index { line.add("index", index) }
-        case let .end(at):
-            line.add("end")
-            line.add("at", at)
-        }
-        return line.encoded()
-    }
-
     private static let kinds: [(Operation.Kind, String)] = [(.read, "read"), (.put, "put"), (.update, "update"), (.delete, "delete")]
-
-    private static func write(_ operation: Operation, into line: inout FlatObject) {
-        line.add("call", operation.name)
-        line.add("at", operation.called)
-        line.add("client", operation.client)
-        if let session = operation.session { line.add("session", session) }
-        line.add("do", kinds.first { $0.0 == operation.kind }?.1 ?? "")
-        line.add("key", operation.key)
-        if operation.written != 0 { line.add("value", operation.written) }
-        switch operation.condition {
-        case .none: break
-        case .absent: line.add("if", "absent")
-        case .present: line.add("if", "present")
-        case let .modifiedAt(index): line.add("if", index)
-        }
-        if operation.mayBeStale { line.add("stale") }
-    }
-
-    private static func write(_ answer: Answer, of name: UInt64, at: UInt64, into line: inout FlatObject) {
-        switch answer {
-        case .written, .read: line.add("ok", name)
-        case .refused: line.add("refused", name)
-        case .failed: line.add("failed", name)
-        case .unknown: line.add("unknown", name)
-        }
-        line.add("at", at)
-        switch answer {
-        case let .written(index), let .refused(index):
-            if let index { line.add("index", index) }
-        case let .read(value, modified, index, age):
-            line.add("value", value)
-            if let modified { line.add("modified", modified) }
-            if let index { line.add("index", index) }
-            if age != 0 { line.add("age", age) }
-        case .failed, .unknown: break
-        }
-    }
-
-    // MARK: Reading
 
     /// Throws if the line is none of a history; a member that is not known is an error, since what it says would be ignored.
     init(decoding bytes: ArraySlice<UInt8>) throws(FlatObject.Malformed) {

@@ -61,7 +61,7 @@ import Scenarios
     private func one(_ scenario: Scenario, seed: UInt64) async -> Int32 {
         var folder = ""
         do {
-            let programs = try programs ?? Self.ownFolder()
+            let programs = try programs ?? BuiltPrograms.folder
             folder = try Self.newFolder()
             let run = await Run(scenario, seconds: seconds, seed: seed, folder: folder, programs: programs, release: release) { say($0) }
             var verdict = try await run.run()
@@ -95,17 +95,6 @@ import Scenarios
     private static func path(_ file: String) -> String {
         if file.contains("/") || file.hasSuffix(".toml") { return file }
         return "Cluster/Scenarios/Files/\(file).toml"
-    }
-
-    private static func ownFolder() throws -> String {
-        var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
-        let count = readlink("/proc/self/exe", &buffer, buffer.count)
-        let own = String(decoding: buffer.prefix(max(0, count)).map { UInt8(bitPattern: $0) }, as: UTF8.self)
-        let folder = own.lastIndex(of: "/").map { String(own[..<$0]) } ?? "."
-        for program in ["kho", "khod"] where !Files.exists("\(folder)/\(program)") {
-            throw ScenarioFailure("\(folder)/\(program) is not there; Cluster/build \(program) makes it")
-        }
-        return folder
     }
 
     private static func newFolder() throws -> String {

@@ -3,7 +3,7 @@ import Core
 
 extension Scenario {
     private static let keys = [
-        "name", "about", "seconds", "storage", "query", "network", "disk", "read_mode", "workload.clients", "workload.keys", "workload.operations_per_key",
+        "name", "about", "seconds", "storage", "also_five", "query", "network", "disk", "read_mode", "workload.clients", "workload.keys", "workload.operations_per_key",
         "workload.pause_milliseconds", "workload.value_bytes", "workload.long_texts", "workload.import_records", "mix.kinds", "mix.every_milliseconds",
         "mix.lasts_milliseconds", "mix.together", "bounds.leader_within_milliseconds", "bounds.leader_memory", "bounds.leader_log",
         "bounds.leader_segments", "bounds.leader_state", "bounds.caught_up_within_milliseconds", "log_faults", "copies",
@@ -61,8 +61,14 @@ extension Scenario {
         try check(reader)
     }
 
-    /// Reads the file of this path.
+    /// Reads the file of this path. `NAME-5.toml` is also `NAME-3.toml` with five voters, if that says `also_five = true`.
     package static func load(_ path: String) throws(ConfigurationError) -> Scenario {
+        let three = path.hasSuffix("-5.toml") ? try? FileAccess.text(path.dropLast(6) + "3.toml") : nil
+        if let three, three.contains("\nalso_five = true\n") {
+            var scenario = try Scenario(TOMLFile(parsing: three.replacing("\nstorage = 3\n", with: "\nstorage = 5\n"), name: path))
+            scenario.name = scenario.name.dropLast() + "5"
+            return scenario
+        }
         let text: String
         do throws(FileError) { text = try FileAccess.text(path) } catch {
             throw ConfigurationError(file: path, line: 0, message: error.reason)

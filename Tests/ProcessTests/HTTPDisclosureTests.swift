@@ -86,7 +86,7 @@ extension ProcessTests {
             #expect(try http.ask("/v1/datasets/mo/records")["Kho-Disclosure"] == nil)
             let id = try #require(answers[2]["Kho-Disclosure"])
             try await wait(for: "the request log", seconds: 40) {
-                try Files.text("\(http.world.folder)/\(http.bus.name).out").contains(" disclosure=\(id)\n")
+                try Files.text("\(http.bus.files).out").contains(" disclosure=\(id)\n")
             }
         }
 

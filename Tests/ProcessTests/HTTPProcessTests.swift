@@ -34,7 +34,7 @@ extension ProcessTests {
         @Test func itEndsAsItsManualSays() async throws {
             let http = try await HTTPWorld.ready()
             let program = try World.programs + "/kho-http"
-            let good = "\(http.world.folder)/\(http.open.name).toml", bad = http.world.folder + "/http-bad.toml"
+            let good = "\(http.open.files).toml", bad = http.world.folder + "/http-bad.toml"
             func run(_ arguments: [String]) async throws -> CommandResult {
                 try await http.world.begin(program: program, arguments, name: "http-trial").end(seconds: 20)
             }

@@ -7,7 +7,7 @@ extension ProcessTests {
     /// `kho-http` behind Debian's nginx, with the configuration of the manual.
     @Suite @Processes struct HTTPProxyTests {
         /// Starts nginx as one process of this user, with all its files in the world's folder.
-        private func nginx(before http: HTTPWorld) async throws -> HTTPWorld.Service {
+        private func nginx(before http: HTTPWorld) async throws -> LocalHTTP {
             let manual = try Files.text(
                 "\(#filePath)".replacing(
                     "Tests/ProcessTests/HTTPProxyTests.swift", with: "docs/clients/http-gateway.md"))
@@ -27,7 +27,7 @@ extension ProcessTests {
             try await wait(for: "nginx", seconds: 30, saying: { (try? Files.text(base + ".err")) ?? "" }) {
                 (try? HTTPSocket(port: port)) != nil
             }
-            return HTTPWorld.Service(port: port, monitor: 0, name: "nginx", process: process)
+            return LocalHTTP(port: port, monitor: 0, files: "", process: process)
         }
 
         private func apply(fields: String, _ http: HTTPWorld) async throws {

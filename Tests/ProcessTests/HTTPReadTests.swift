@@ -210,7 +210,7 @@ extension ProcessTests {
             ]
             for target in targets { _ = try http.ask("/v1/datasets/\(target)", as: http.reader) }
             _ = try http.ask("/v1/datasets/ho-so", as: mark)
-            let log = "\(http.world.folder)/\(http.bus.name).out"
+            let log = "\(http.bus.files).out"
             var lines: [String] = []
             try await wait(for: "the log", seconds: 40) {
                 lines = try Files.text(log).split(separator: "\n").map(String.init)

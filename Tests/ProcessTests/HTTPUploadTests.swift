@@ -77,7 +77,7 @@ extension ProcessTests {
         private func command(
             _ file: String, _ form: [String], to dataset: String, as token: String?, _ more: [String],
             _ http: HTTPWorld,
-            at service: HTTPWorld.Service?
+            at service: LocalHTTP?
         ) -> [String] {
             let port = (service ?? (token == nil ? http.open : http.bus)).port
             let path = file.hasPrefix("/") ? file : Self.samples + file
@@ -100,7 +100,7 @@ extension ProcessTests {
         @discardableResult private func send(
             _ file: String, _ form: [String] = [], to dataset: String = "gui-tep", as token: String?? = .none,
             more: [String] = [], by http: HTTPWorld,
-            at service: HTTPWorld.Service? = nil
+            at service: LocalHTTP? = nil
         ) throws -> HTTPAnswer {
             let token = token ?? http.owner
             let run = try ChildProcess.run(
@@ -218,7 +218,7 @@ extension ProcessTests {
             #expect(answer.status == 200 && json["written"] == 1 && json["rejected"] == 4, "\(answer.text)")
             let reject = json["rejects"]?.array?.first
             #expect(reject?["column"] == "xa" && reject?["records"] == 4 && reject?["firstLine"] == 3)
-            let log = try Files.text("\(http.world.folder)/\(http.bus.name).out")
+            let log = try Files.text("\(http.bus.files).out")
             for secret in ["99999", "Bí mật", "R-2", "tệp"] { #expect(!(answer.text + log).contains(secret)) }
         }
 
@@ -327,17 +327,11 @@ extension ProcessTests {
 
         @Test func aFileHasABound() async throws {
             let http = try await ready()
-            let configuration = "\(http.world.folder)/\(http.bus.name).toml"
-            let ports = HeldPort.forGood(2), small = "\(http.world.folder)/small.toml"
-            let text = try Files.text(configuration).replacing(":\(http.bus.port)\"", with: ":\(ports[0])\"")
-                .replacing(":\(http.bus.monitor)\"", with: ":\(ports[1])\"")
-            try Files.write(text + "\n[files]\nmax_size = \"1 MiB\"\n", to: small)
-            let process = try http.world.begin(
-                program: World.programs + "/kho-http", ["--config", small], name: "small"
-            ).process
-            defer { process.destroy() }
-            let service = HTTPWorld.Service(port: ports[0], monitor: ports[1], name: "small", process: process)
-            try await wait(for: "kho-http", seconds: 30) { (try? HTTPSocket(port: ports[0])) != nil }
+            let service = try LocalHTTP(
+                http.world.cluster, certificate: "http-lgsp", url: HTTPWorld.url,
+                more: "[tokens]\nheader = \"X-JWT-Assertion\"\n[files]\nmax_size = \"1 MiB\"")
+            defer { service.process.destroy() }
+            try await wait(for: "kho-http", seconds: 30) { (try? HTTPSocket(port: service.port)) != nil }
             let file = try write("ma_so,ten\n" + String(repeating: "\n", count: 1 << 20), http)
             let large = try write("ma_so,ten\n" + String(repeating: "\n", count: 3 << 20), http)
             for path in [file, large] {

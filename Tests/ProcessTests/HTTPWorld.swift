@@ -6,20 +6,11 @@ import Tabular
 /// `kho-http` before the cluster of all tests: one for a bus, one for the public, and datasets that two systems and everybody see
 /// differently.
 @Processes final class HTTPWorld {
-    /// A running `kho-http`.
-    struct Service {
-        let port: Int
-        let monitor: Int
-        /// The name of its files.
-        let name: String
-        let process: ChildProcess
-    }
-
     let world: World
     /// Takes tokens, with the certificate that the issuer lists.
-    let bus: Service
+    let bus: LocalHTTP
     /// Everybody is anonymous.
-    let open: Service
+    let open: LocalHTTP
     /// Of the agency that owns the datasets: sees and writes everything.
     let owner: String
     /// Sees some of it by agreements.
@@ -104,17 +95,9 @@ import Tabular
     static func start(
         _ identity: String, tokens header: String? = nil, patience: Int? = nil, nodes: [String]? = nil,
         asksForCertificates: Bool = false, _ world: World
-    ) async throws -> Service {
-        let ports = HeldPort.forGood(2)
-        let name = "\(identity)-\(ports[0])"
+    ) async throws -> LocalHTTP {
         let certificates = world.cluster.certificates
-        var lines = [
-            "nodes = [\((nodes ?? world.cluster.queryNodes.map(\.clientAddress)).map { "\"\($0)\"" }.joined(separator: ", "))]",
-            "url = \"\(url)\"",
-            "[tls]", "certificate = \"\(certificates)/\(identity).crt\"", "key = \"\(certificates)/\(identity).key\"",
-            "ca = \"\(certificates)/ca.crt\"", "[listen]", "address = \"127.0.0.1:\(ports[0])\"",
-            "monitor = \"127.0.0.1:\(ports[1])\"",
-        ]
+        var lines: [String] = []
         if asksForCertificates {
             lines += [
                 "certificate = \"\(certificates)/n1.crt\"", "key = \"\(certificates)/n1.key\"",
@@ -122,14 +105,11 @@ import Tabular
             ]
         }
         if let header { lines += ["[tokens]", "header = \"\(header)\""] }
-        let configuration = "\(world.folder)/\(name).toml"
-        try Files.write(lines.joined(separator: "\n"), to: configuration)
-        let process = try world.begin(
-            program: World.programs + "/kho-http",
-            ["--config", configuration] + (patience.map { ["--patience", "\($0)"] } ?? []), name: name
-        ).process
-        let service = Service(port: ports[0], monitor: ports[1], name: name, process: process)
-        try await wait(for: "kho-http", seconds: 30, saying: { (try? Files.text("\(world.folder)/\(name).err")) ?? "" })
+        let service = try LocalHTTP(
+            world.cluster, certificate: identity, url: url, nodes: nodes, more: lines.joined(separator: "\n"),
+            arguments: patience.map { ["--patience", "\($0)"] } ?? [])
+        world.ends(service.process)
+        try await wait(for: "kho-http", seconds: 30, saying: { (try? Files.text(service.files + ".err")) ?? "" })
         {
             guard let socket = try? HTTPSocket(port: service.monitor) else { return false }
             socket.send("GET /\(nodes == nil ? "readyz" : "livez") HTTP/1.1\r\nHost: a\r\n\r\n")
@@ -144,7 +124,7 @@ import Tabular
     func ask(
         _ target: String, as token: String? = nil, _ fields: [String: String] = [:], method: String = "GET",
         body: String? = nil,
-        at service: Service? = nil
+        at service: LocalHTTP? = nil
     ) throws -> HTTPAnswer {
         let socket = try HTTPSocket(port: (service ?? (token == nil ? open : bus)).port)
         var fields = fields.sorted { $0.key < $1.key }.map { "\($0.key): \($0.value)" }

@@ -90,14 +90,7 @@ enum Mounting {
     static var programs: String {
         get throws {
             if let folder = getenv("KHO_TESTED_BIN") { return String(cString: folder) }
-            var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
-            let count = readlink("/proc/self/exe", &buffer, buffer.count)
-            let own = String(decoding: buffer.prefix(max(0, count)).map { UInt8(bitPattern: $0) }, as: UTF8.self)
-            for path in [own] + CommandLine.arguments {
-                let folder = path.split(separator: "/", omittingEmptySubsequences: false).dropLast().joined(separator: "/")
-                if Files.exists(folder + "/khod"), Files.exists(folder + "/kho") { return folder }
-            }
-            throw Failure("kho and khod are not beside the tests; Tests/build makes them")
+            return try BuiltPrograms.folder
         }
     }
 
@@ -248,9 +241,12 @@ enum Mounting {
         FileAccess.removeTree(out)
         FileAccess.removeTree(err)
         let process = try ChildProcess(program, arguments, output: out, errors: err)
-        remains.withLock { $0.pids.append(process.pid) }
+        ends(process)
         return RunningCommand(process: process, out: out, err: err)
     }
+
+    /// Has the process end with the tests.
+    func ends(_ process: ChildProcess) { remains.withLock { $0.pids.append(process.pid) } }
 
     /// Runs khod with this configuration to its end: it must end by itself.
     func khod(_ configuration: String) async throws -> CommandResult {

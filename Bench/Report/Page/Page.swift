@@ -1,15 +1,17 @@
+import Reports
+
 /// An HTML document under construction: sections in order, with a list of them at the top, and ids that occur once.
 struct Page {
     private let title: String
-    private let head: Markup
-    private var contents: [Markup] = []
-    private var body = Markup(trusted: "")
+    private let head: HTML
+    private var contents: [HTML] = []
+    private var body = HTML(trusted: "")
     private var idsGiven = 0
 
     /// - Parameters:
     ///   - title: of the window, and the heading.
     ///   - head: what stands between the heading and the list of sections: the lead paragraph, the warnings.
-    init(title: String, head: Markup) {
+    init(title: String, head: HTML) {
         self.title = title
         self.head = head
     }
@@ -21,7 +23,7 @@ struct Page {
     }
 
     /// Nothing is added for an empty section.
-    mutating func section(_ title: String, _ content: Markup) {
+    mutating func section(_ title: String, _ content: HTML) {
         guard !content.isEmpty else { return }
         let id = newID()
         contents.append("<li><a href=\"#\(id)\">\(title)</a></li>")
@@ -30,7 +32,7 @@ struct Page {
 
     /// The whole file. The policy keeps even a browser that finds a reference in it from loading anything.
     var html: String {
-        let document: Markup = """
+        let document: HTML = """
             <!doctype html>
             <html lang="en">
             <head>
@@ -40,7 +42,7 @@ struct Page {
             <meta name="color-scheme" content="light dark">
             <title>\(title)</title>
             <style>
-            \(Markup(trusted: PageStyle.css))
+            \(HTML(trusted: PageStyle.css))
             </style>
             </head>
             <body>
@@ -53,7 +55,7 @@ struct Page {
             \(body)</main>
             <div id="readout" hidden></div>
             <script>
-            \(Markup(trusted: PageScript.text))
+            \(HTML(trusted: PageScript.text))
             </script>
             </body>
             </html>
@@ -67,31 +69,31 @@ struct Page {
 struct Table {
     enum Column {
         /// Words, to the left.
-        case words(Markup)
+        case words(HTML)
         /// Figures, to the right, with digits of one width.
-        case figures(Markup)
+        case figures(HTML)
     }
-    var caption: Markup?
+    var caption: HTML?
     var columns: [Column]
-    var rows: [[Markup]] = []
+    var rows: [[HTML]] = []
     /// Rows that begin a group: a line is drawn above them.
     var groupStarts: Set<Int> = []
 
-    var markup: Markup {
-        func style(_ column: Column) -> Markup { if case .figures = column { " class=\"n\"" } else { "" } }
-        let head = columns.map { column -> Markup in
+    var markup: HTML {
+        func style(_ column: Column) -> HTML { if case .figures = column { " class=\"n\"" } else { "" } }
+        let head = columns.map { column -> HTML in
             switch column {
             case .words(let name): "<th scope=\"col\">\(name)</th>"
             case .figures(let name): "<th scope=\"col\" class=\"n\">\(name)</th>"
             }
         }
-        let body = rows.enumerated().map { number, row -> Markup in
-            let cells = zip(columns, row).enumerated().map { position, cell -> Markup in
+        let body = rows.enumerated().map { number, row -> HTML in
+            let cells = zip(columns, row).enumerated().map { position, cell -> HTML in
                 position == 0 ? "<th scope=\"row\"\(style(cell.0))>\(cell.1)</th>" : "<td\(style(cell.0))>\(cell.1)</td>"
             }
-            return "<tr\(groupStarts.contains(number) && number > 0 ? " class=\"first\"" as Markup : "")>\(cells)</tr>\n"
+            return "<tr\(groupStarts.contains(number) && number > 0 ? " class=\"first\"" as HTML : "")>\(cells)</tr>\n"
         }
-        let caption = caption.map { "<caption>\($0)</caption>" as Markup } ?? ""
+        let caption = caption.map { "<caption>\($0)</caption>" as HTML } ?? ""
         return """
             <div class="scroll" tabindex="0" role="region" aria-label="table"><table>\(caption)
             <thead><tr>\(head)</tr></thead>

@@ -1,4 +1,5 @@
 import Foundation
+import Reports
 
 /// From values to places along one side of a drawing.
 struct Scale {
@@ -22,8 +23,8 @@ struct Frame {
     let left, top, right, bottom: Double
 
     /// Lines across with a label left of each.
-    func rows(_ ticks: [(place: Double, label: String)]) -> Markup {
-        Markup(trusted: ticks.map { tick -> Markup in
+    func rows(_ ticks: [(place: Double, label: String)]) -> HTML {
+        HTML(trusted: ticks.map { tick -> HTML in
             """
             <line class="gridline" x1="\(left)" x2="\(right)" y1="\(tick.place)" y2="\(tick.place)"/>\
             <text class="tick" x="\(left - 8)" y="\(tick.place + 4)" text-anchor="end">\(tick.label)</text>
@@ -33,20 +34,20 @@ struct Frame {
     }
 
     /// Lines upwards with a label below each that has room, unless there are none to print.
-    func columns(_ ticks: [(place: Double, label: String)], areLabelled: Bool = true) -> Markup {
+    func columns(_ ticks: [(place: Double, label: String)], areLabelled: Bool = true) -> HTML {
         var end = -Double.infinity
-        return Markup(trusted: ticks.map { tick -> Markup in
+        return HTML(trusted: ticks.map { tick -> HTML in
             let half = Double(tick.label.count) * 3.4
             let hasRoom = areLabelled && tick.place - half > end + 4
             if hasRoom { end = tick.place + half }
-            let label: Markup = hasRoom
+            let label: HTML = hasRoom
                 ? "<text class=\"tick\" x=\"\(tick.place)\" y=\"\(bottom + 17)\" text-anchor=\"middle\">\(tick.label)</text>" : ""
             return "<line class=\"gridline\" x1=\"\(tick.place)\" x2=\"\(tick.place)\" y1=\"\(top)\" y2=\"\(bottom)\"/>\(label)\n"
         }.map(\.text).joined())
     }
 
     /// The lines at the left and at the bottom.
-    var axes: Markup {
+    var axes: HTML {
         """
         <line class="axisline" x1="\(left)" x2="\(left)" y1="\(top)" y2="\(bottom)"/>\
         <line class="axisline" x1="\(left)" x2="\(right)" y1="\(bottom)" y2="\(bottom)"/>
@@ -54,12 +55,12 @@ struct Frame {
         """
     }
 
-    func nameBelow(_ name: String) -> Markup {
+    func nameBelow(_ name: String) -> HTML {
         "<text class=\"label\" x=\"\((left + right) / 2)\" y=\"\(bottom + 36)\" text-anchor=\"middle\">\(name)</text>\n"
     }
 
     /// Above the left axis, so that it reads without turning the head.
-    func nameAbove(_ name: String) -> Markup { "<text class=\"label\" x=\"\(left)\" y=\"\(top - 8)\">\(name)</text>\n" }
+    func nameAbove(_ name: String) -> HTML { "<text class=\"label\" x=\"\(left)\" y=\"\(top - 8)\">\(name)</text>\n" }
 }
 
 /// One of the eight colours, and the marker that says the same to who cannot tell colours.
@@ -74,9 +75,9 @@ struct Series: Equatable {
     var chip: String { "b\(position % 8 + 1)" }
 
     /// Some eight units wide.
-    func marker(_ x: Double, _ y: Double, classes: String) -> Markup {
-        func polygon(_ points: [(Double, Double)]) -> Markup {
-            "<polygon class=\"\(classes)\" points=\"\(points.map { "\(x + $0.0),\(y + $0.1)" as Markup }.joined(" "))\"/>"
+    func marker(_ x: Double, _ y: Double, classes: String) -> HTML {
+        func polygon(_ points: [(Double, Double)]) -> HTML {
+            "<polygon class=\"\(classes)\" points=\"\(points.map { "\(x + $0.0),\(y + $0.1)" as HTML }.joined(" "))\"/>"
         }
         return switch position % 8 {
         case 0: "<circle class=\"\(classes)\" cx=\"\(x)\" cy=\"\(y)\" r=\"4\"/>"
@@ -94,10 +95,10 @@ struct Series: Equatable {
         }
     }
 
-    func marker(_ x: Double, _ y: Double) -> Markup { marker(x, y, classes: "mark \(fill)") }
+    func marker(_ x: Double, _ y: Double) -> HTML { marker(x, y, classes: "mark \(fill)") }
 
     /// A line through the points, each with its words for the read-out.
-    func line(_ points: [Point], classes: String = "line", name: String? = nil) -> Markup {
+    func line(_ points: [Point], classes: String = "line", name: String? = nil) -> HTML {
         guard points.count > 1 else { return "" }
         return """
             <polyline class="\(classes) \(stroke)" points="\(Self.list(points))" data-name="\(name ?? self.name)" data-chip="\(chip)" \
@@ -106,7 +107,7 @@ struct Series: Equatable {
             """
     }
 
-    static func list(_ points: [Point]) -> Markup { points.map { "\($0.x),\($0.y)" as Markup }.joined(" ") }
+    static func list(_ points: [Point]) -> HTML { points.map { "\($0.x),\($0.y)" as HTML }.joined(" ") }
 
     struct Point {
         var x, y: Double
@@ -123,11 +124,11 @@ struct Drawing {
     var height: Double
     /// From where to where the line under the pointer goes; nil if there are no read-outs.
     var hover: (top: Double, bottom: Double)?
-    var content: Markup
+    var content: HTML
 
     /// Ids are `id` and two made from it.
-    func svg(id: String) -> Markup {
-        let hover = hover.map { " data-hover=\"\" data-top=\"\($0.top)\" data-bottom=\"\($0.bottom)\"" as Markup } ?? ""
+    func svg(id: String) -> HTML {
+        let hover = hover.map { " data-hover=\"\" data-top=\"\($0.top)\" data-bottom=\"\($0.bottom)\"" as HTML } ?? ""
         return """
             <svg viewBox="0 0 \(width) \(height)" role="img" aria-labelledby="\(id)t \(id)d"\(hover)>
             <title id="\(id)t">\(title)</title>
@@ -140,8 +141,8 @@ struct Drawing {
 /// The list of what the colours and markers of a plot mean.
 enum Legend {
     /// `thin` and `tail` give what the other kinds of lines mean, where the plot has them.
-    static func of(_ series: [Series], markers: Bool = true, thin: String? = nil, tail: String? = nil) -> Markup {
-        func item(_ drawing: Markup, _ name: String) -> Markup {
+    static func of(_ series: [Series], markers: Bool = true, thin: String? = nil, tail: String? = nil) -> HTML {
+        func item(_ drawing: HTML, _ name: String) -> HTML {
             "<li><svg viewBox=\"0 0 30 12\" aria-hidden=\"true\">\(drawing)</svg>\(name)</li>"
         }
         var items = series.map { one in

@@ -1,5 +1,6 @@
 import BenchMeasure
 import Foundation
+import Reports
 
 /// Latency by percentile: to the right each nine takes the same room, so that the slow tail is as wide as the fast bulk; upwards latency, logarithmic.
 struct PercentilePlot {
@@ -39,7 +40,7 @@ struct PercentilePlot {
     /// The share below which a point has ten samples above it, and carries a figure.
     private static func isCarried(_ share: Double, _ latencies: Latencies) -> Bool { (1 - share) * Double(latencies.samples) >= 10 * 0.999_999 }
 
-    private static func draw(_ curve: Curve, _ x: Scale, _ y: Scale) -> Markup {
+    private static func draw(_ curve: Curve, _ x: Scale, _ y: Scale) -> HTML {
         let last = lastNine(curve.latencies)
         let points = curve.latencies.curve.map { point in
             return (

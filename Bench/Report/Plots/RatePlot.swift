@@ -1,4 +1,5 @@
 import BenchMeasure
+import Reports
 
 /// What a rate costs: p99 over the rate that was offered, for open loads of one kind of work, or over what was answered in each second of one run.
 struct RatePlot {
@@ -51,8 +52,8 @@ struct RatePlot {
         }
     }
 
-    private func draw(_ line: Line, _ x: Scale, _ y: Scale) -> Markup {
-        var result: Markup = ""
+    private func draw(_ line: Line, _ x: Scale, _ y: Scale) -> HTML {
+        var result: HTML = ""
         for point in line.points {
             guard let p99 = point.p99 else { continue }
             result += "<circle class=\"faint \(line.series.fill)\" cx=\"\(x.place(point.offered))\" cy=\"\(y.place(Double(p99)))\" r=\"2.6\"/>\n"

@@ -1,4 +1,5 @@
 import BenchMeasure
+import Reports
 
 /// A bar for each target, as long as the median of its rounds, with a dot for each round: a median without its rounds says nothing of its worth.
 struct ThroughputBars {
@@ -34,11 +35,11 @@ struct ThroughputBars {
         return Drawing(title: title, description: description, width: width, height: frame.bottom + 44, content: content)
     }
 
-    private func draw(_ bar: Bar, top: Double, _ frame: Frame, _ x: Scale) -> Markup {
+    private func draw(_ bar: Bar, top: Double, _ frame: Frame, _ x: Scale) -> HTML {
         let middle = top + Self.barHeight / 2
         let end = x.place(bar.median)
         let furthest = bar.rounds.map { x.place($0.perSecond) }.max() ?? end
-        var result: Markup = """
+        var result: HTML = """
             <text x="\(frame.left - 8)" y="\(middle + 4)" text-anchor="end">\(bar.series.name)</text>\
             <rect class="bar \(bar.series.fill)" x="\(frame.left)" y="\(top)" width="\(end - frame.left)" height="\(Self.barHeight)"/>\
             <line class="median" x1="\(end)" x2="\(end)" y1="\(top - 3)" y2="\(top + Self.barHeight + 3)"/>

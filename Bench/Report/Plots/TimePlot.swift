@@ -1,5 +1,6 @@
 import BenchMeasure
 import Foundation
+import Reports
 
 /// Throughput and latency, second after second, above each other on one axis of time, with what was done to the target marked through both.
 struct TimePlot {
@@ -35,7 +36,7 @@ struct TimePlot {
             title: title, description: description, width: width, height: lower.bottom + 44, hover: (upper.top, lower.bottom), content: content)
     }
 
-    private func drawThroughput(_ frame: Frame, _ x: Scale) -> Markup {
+    private func drawThroughput(_ frame: Frame, _ x: Scale) -> HTML {
         let ticks = Ticks.linear(upTo: Double(points.map(\.operations).max() ?? 1), about: 4)
         let y = Scale(from: 0, to: ticks[ticks.count - 1], start: frame.bottom, end: frame.top)
         let line = points.map { point in
@@ -58,7 +59,7 @@ struct TimePlot {
         return result
     }
 
-    private func drawLatency(_ frame: Frame, _ x: Scale) -> Markup {
+    private func drawLatency(_ frame: Frame, _ x: Scale) -> HTML {
         let shown = points.flatMap { [$0.p50, $0.p99].compactMap { $0 } }.filter { $0 > 0 }
         guard let least = shown.min(), let most = shown.max() else {
             return frame.axes + frame.nameAbove("\(latencyName): too few answers in each second for percentiles")
@@ -81,12 +82,12 @@ struct TimePlot {
         return result
     }
 
-    private static func draw(_ event: (place: Double, text: String), row: Int, top: Double, bottom: Double, width: Double) -> Markup {
+    private static func draw(_ event: (place: Double, text: String), row: Int, top: Double, bottom: Double, width: Double) -> HTML {
         let y = top - Double(row) * rowHeight
         let isLeft = event.place + length(event.text) + 6 > width
         return """
             <line class="event" x1="\(event.place)" x2="\(event.place)" y1="\(y - 9)" y2="\(bottom)"/>\
-            <text x="\(event.place + (isLeft ? -5 : 5))" y="\(y)"\(isLeft ? " text-anchor=\"end\"" as Markup : "")>\(event.text)</text>
+            <text x="\(event.place + (isLeft ? -5 : 5))" y="\(y)"\(isLeft ? " text-anchor=\"end\"" as HTML : "")>\(event.text)</text>
 
             """
     }

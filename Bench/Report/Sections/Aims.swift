@@ -1,8 +1,9 @@
 import BenchMeasure
+import Reports
 
 /// What was aimed at and what was reached, in a table under a sentence.
 enum Aims {
-    static func section(_ aims: [Aim]) -> Markup {
+    static func section(_ aims: [Aim]) -> HTML {
         guard !aims.isEmpty else { return "" }
         var table = Table(columns: [.words("aim"), .figures("at least"), .figures("reached"), .figures("lowest – highest round"), .figures("reached of the aim"), .words("")])
         table.rows = aims.map { aim in

@@ -1,32 +1,33 @@
 import BenchMeasure
+import Reports
 
 /// What stands behind the figures: promises, machine, checks, work, and how to read it all.
 enum Background {
-    static func promises(_ rows: [(target: TargetDescription, figures: [Markup])], columns: [Table.Column]) -> Table {
+    static func promises(_ rows: [(target: TargetDescription, figures: [HTML])], columns: [Table.Column]) -> Table {
         var table = Table(
             columns: [.words("target")] + columns + [
                 .words("a write is answered after"), .words("replication"), .words("encryption"), .words("filtering"), .words("a read is"),
             ])
         for row in rows {
             let target = row.target
-            let name: Markup = target.version.isEmpty ? "\(target.name)" : "\(target.name)<br><span class=\"muted\">\(target.version)</span>"
+            let name: HTML = target.version.isEmpty ? "\(target.name)" : "\(target.name)<br><span class=\"muted\">\(target.version)</span>"
             let promises = [target.durability, target.replication, target.encryption, target.filtering, target.consistency]
             table.rows.append([name] + row.figures + promises.map { "\($0.isEmpty ? Numbers.absent : $0)" })
         }
         return table
     }
 
-    static func configuration(of targets: [TargetDescription]) -> Markup {
+    static func configuration(of targets: [TargetDescription]) -> HTML {
         var shown: Set<[String]> = []
         let once = targets.filter { !$0.configuration.isEmpty && shown.insert([$0.name] + $0.configuration).inserted }
-        return once.map { target -> Markup in
+        return once.map { target -> HTML in
             let isRunning = target.name == TargetDescription.runningCluster
             let title = isRunning ? "What is known of the cluster" : "Configuration of \(target.name) where it differs from the default"
             return "<h3>\(title)</h3>\n<pre>\(target.configuration.joined(separator: "\n"))</pre>\n"
         }.joined("")
     }
 
-    static func environment(_ environment: RunEnvironment, _ more: [(String, Markup)] = []) -> Markup {
+    static func environment(_ environment: RunEnvironment, _ more: [(String, HTML)] = []) -> HTML {
         let isChanged = environment.revision.hasSuffix("+")
         let placement = environment.placement.map { $0.targets.isEmpty ? ", the generator on \(Placement.list($0.generator))" : ", kept apart: \($0)" }
         var table = Table(columns: [.words("machine and build"), .words("")])
@@ -42,8 +43,8 @@ enum Background {
             ["threads of others that could run, a processor, at the beginning", "\(Numbers.fixed(environment.loadBefore, decimals: 2))"],
         ]
         if let programs = environment.programs, !programs.isEmpty {
-            let older = environment.programsAreOlderThanSources == true ? "<br>a file of the sources is newer than they are" as Markup : ""
-            table.rows.append(["programs, with the beginnings of their SHA-256", programs.map { "<code>\($0)</code>" as Markup }.joined("<br>") + older])
+            let older = environment.programsAreOlderThanSources == true ? "<br>a file of the sources is newer than they are" as HTML : ""
+            table.rows.append(["programs, with the beginnings of their SHA-256", programs.map { "<code>\($0)</code>" as HTML }.joined("<br>") + older])
         }
         for (name, value) in more { table.rows.append(["\(name)", value]) }
         return table.markup
@@ -57,7 +58,7 @@ enum Background {
         return table
     }
 
-    static func workload(_ workload: WorkloadDescription) -> Markup {
+    static func workload(_ workload: WorkloadDescription) -> HTML {
         """
         <p>\(workload.name): \(Prose.data(workload)), drawn with seed \(String(workload.seed)). The file as it was read:</p>
         <pre>\(workload.file)</pre>
@@ -66,7 +67,7 @@ enum Background {
     }
 
     /// The words that a reader may not share with the harness.
-    static let reading: Markup = """
+    static let reading: HTML = """
         <ul>
         <li><b>Closed load</b>: so many connections, each with so many requests under way. When the target slows down, so do the requests: a stall
         is one slow request, and the load hides what callers who do not wait would have felt.</li>

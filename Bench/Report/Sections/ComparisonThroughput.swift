@@ -1,9 +1,10 @@
 import BenchMeasure
+import Reports
 
 /// Throughput of the targets under one work: bars for each closed load, and below them the figures of every shape under what was promised for them.
 enum ComparisonThroughput {
-    static func section(_ workload: String, _ view: ComparisonView, _ page: inout Page) -> Markup {
-        let pictures = view.shapes(of: workload).filter { !$0.isOpen }.map { shape -> Markup in
+    static func section(_ workload: String, _ view: ComparisonView, _ page: inout Page) -> HTML {
+        let pictures = view.shapes(of: workload).filter { !$0.isOpen }.map { shape -> HTML in
             let cells = view.cells(workload, shape)
             let bars = cells.map { cell in
                 ThroughputBars.Bar(series: cell.target, rounds: cell.runs.map { ($0.round, $0.perSecond) }, median: cell.perSecond)
@@ -20,8 +21,8 @@ enum ComparisonThroughput {
             """
     }
 
-    private static func promises(_ workload: String, _ view: ComparisonView) -> Markup {
-        let lines = view.targets.compactMap { target -> Markup? in
+    private static func promises(_ workload: String, _ view: ComparisonView) -> HTML {
+        let lines = view.targets.compactMap { target -> HTML? in
             let promises = view.promises(of: target.name).filter { $0.workloads.contains(workload) }
             guard !promises.isEmpty else { return nil }
             return "<li><b>\(target.name)</b>: \(promises.words)</li>\n"
@@ -54,7 +55,7 @@ enum ComparisonThroughput {
             table.groupStarts.insert(table.rows.count)
             let first = group.first { $0.target == base }
             for cell in group {
-                var row: [Markup] = [
+                var row: [HTML] = [
                     "<span class=\"nowrap\">\(cell.shape.short)</span>", "\(cell.target.name)", "\(Numbers.figure(cell.perSecond))",
                     "\(Numbers.figure(cell.lowest)) – \(Numbers.figure(cell.highest))",
                 ]

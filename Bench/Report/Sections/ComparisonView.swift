@@ -1,4 +1,5 @@
 import BenchMeasure
+import Reports
 
 /// A comparison put in order: which targets, works and shapes there are, and what the rounds of each say together.
 struct ComparisonView {
@@ -114,7 +115,7 @@ struct ComparisonView {
     }
 
     /// Warnings of the comparison and of its runs; the same of several runs is said once, with the runs that it is about.
-    var warnings: [Markup] {
+    var warnings: [HTML] {
         var kinds: [(kind: WarningKind, runs: [Comparison.Run])] = []
         for run in comparison.runs {
             for warning in results[run.folder]?.warnings ?? [] where !comparison.warnings.contains(warning) {
@@ -129,7 +130,7 @@ struct ComparisonView {
             }
         }
         let missing = comparison.runs.filter { results[$0.folder] == nil }
-        var all = comparison.warnings.filter { !isRepeated($0) }.map { "\($0)" as Markup }
+        var all = comparison.warnings.filter { !isRepeated($0) }.map { "\($0)" as HTML }
         all += kinds.map { kind, runs in
             let warning = kind.text
             if runs.count == comparison.runs.count { return "\(warning) <span class=\"muted\">(all runs)</span>" }
@@ -144,9 +145,9 @@ struct ComparisonView {
     }
 
     /// Checks that did not hold, with their runs.
-    var failures: [Markup] {
+    var failures: [HTML] {
         comparison.runs.flatMap { run in
-            (results[run.folder]?.checks ?? []).filter { !$0.passed }.map { "<b>\($0.name)</b>, \(Self.name(run)): \($0.detail)" as Markup }
+            (results[run.folder]?.checks ?? []).filter { !$0.passed }.map { "<b>\($0.name)</b>, \(Self.name(run)): \($0.detail)" as HTML }
         }
     }
 }

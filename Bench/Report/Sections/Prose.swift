@@ -1,4 +1,5 @@
 import BenchMeasure
+import Reports
 
 /// What was measured, in sentences.
 enum Prose {
@@ -32,7 +33,7 @@ enum Prose {
         }
     }
 
-    static func lead(of run: RunResult) -> Markup {
+    static func lead(of run: RunResult) -> HTML {
         let operations = run.operations
         let answered = operations.map { "\(Numbers.whole($0.succeeded)) \($0.kind) (\(Numbers.figure($0.perSecond)) a second)" }
         let errors = operations.reduce(0) { $0 &+ $1.errors }
@@ -55,9 +56,9 @@ enum Prose {
         }.joined()
     }
 
-    static func lead(of view: ComparisonView) -> Markup {
+    static func lead(of view: ComparisonView) -> HTML {
         let rounds = view.comparison.rounds
-        let targets = view.targets.map { "<b>\($0.name)</b>" as Markup }
+        let targets = view.targets.map { "<b>\($0.name)</b>" as HTML }
         let names = targets.count < 2 ? targets.joined("") : targets.dropLast().map { $0 }.joined(", ") + " and " + targets[targets.count - 1]
         let closed = view.shapes.filter { !$0.isOpen }
         let open = view.shapes.filter(\.isOpen)
@@ -99,7 +100,7 @@ enum Prose {
         return ". Each run was measured for \(measure)\(warmUp)"
     }
 
-    static func when(_ beganAt: Int64, _ environment: RunEnvironment) -> Markup {
+    static func when(_ beganAt: Int64, _ environment: RunEnvironment) -> HTML {
         """
         <p class="when">\(Numbers.moment(secondsSince1970: beganAt)) · \(environment.processor), \(Numbers.count(environment.processors, "processor"))\
         \(environment.placement.map { " (\($0))" } ?? ""), \

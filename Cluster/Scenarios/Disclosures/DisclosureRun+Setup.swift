@@ -57,7 +57,7 @@ extension DisclosureRun {
         let callers = try PersonalRegisters.callers.map { caller in
             try cluster.makeConsumer(agency: PersonalRegisters.agency(of: caller), system: caller, name: caller)
             let token = try cluster.command([
-                "token", "make", "--key", issuerKey, "--issuer", "bus", "--aud", "kho", "--subject", caller,
+                "token", "make", "--signing-key", issuerKey, "--issuer", "bus", "--aud", "kho", "--subject", caller,
                 "--expires", "\(PersonalRegisters.tokenSeconds)s",
             ])
             let files = cluster.certificates + "/" + caller

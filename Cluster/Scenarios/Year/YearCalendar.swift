@@ -214,7 +214,7 @@ import Records
             let report: Document = try await writer.expect(records: records) {
                 try await site.kho(
                     "dataset undo \(Citizens.code) \(wrongPeriod) --by owner/office --change-at-most \(records.count)",
-                    "--archive", site.archive, "--key", site.key, as: "office", status: 2)
+                    "--archive", site.archive, "--backup-key", site.key, as: "office", status: 2)
             }
             let counts: [UInt64] = try ["kept", "erased", "rejected"].map(report.number)
             check(
@@ -269,7 +269,7 @@ import Records
 
     /// Replays the lost site's archive from April on, and extracts the citizens of that month.
     private func drill() async throws {
-        let cluster: String = "--cluster-id \(try firstBackup.text("clusterID")) --key"
+        let cluster: String = "--cluster-id \(try firstBackup.text("clusterID")) --backup-key"
         try await faults.strike(.kill(.leader)) { [self] in
             let report: Document = try await site.kho("archive verify " + cluster, site.key, site.archive)
             let rows: [Document] = report["checked"]?.array ?? []

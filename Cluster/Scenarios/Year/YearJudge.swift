@@ -103,7 +103,7 @@ extension Run {
         }
         let id: String = try await site.kho("node status", YearSite.standby).text("clusterID")
         let restored: Document = try await site.kho(
-            "node restore --cluster-id \(id) --key", site.key, site.archive, "--config",
+            "node restore --cluster-id \(id) --backup-key", site.key, site.archive, "--config",
             site.node("n3").configuration)
         let digests: [Set<String>] = try [cluster, restored].map { report in
             try Set((report["datasets"]?.array ?? []).map { try "\($0.text("dataset")) \($0.text("digest"))" })

@@ -11,12 +11,6 @@ import Standalone
 /// The repository over HTTP: one `kho-http` for everybody, one that takes the bus's tokens, and one for stewards.
 struct DemoWeb {
     /// A running `kho-http`.
-    private struct Service {
-        let process: ChildProcess
-        let port: Int
-        var url: String { "http://127.0.0.1:\(port)" }
-    }
-
     /// What `kho-http` answered.
     private struct Answer {
         var status = 0
@@ -29,9 +23,9 @@ struct DemoWeb {
         identity: "portal")
 
     private let cluster: DemoCluster
-    private let open: Service
-    private let bus: Service
-    private let stewards: Service
+    private let open: LocalHTTP
+    private let bus: LocalHTTP
+    private let stewards: LocalHTTP
     private let token: String
     /// The path of a waiting request, with the token of its owner's steward.
     private let requestPath: String
@@ -66,23 +60,11 @@ struct DemoWeb {
         }
     }
 
-    private static func start(_ party: DemoParty, _ tables: String, _ cluster: DemoCluster) throws -> Service {
-        let ports = HeldPort.forGood(2)
-        let (local, file) = (cluster.local, cluster.folder + "/http-\(party.identity)")
-        let lines: [String] = [
-            "nodes = [\(local.queryNodes.map { "\"\($0.clientAddress)\"" }.joined(separator: ", "))]",
-            "url = \"http://127.0.0.1:\(ports[0])\"", "", "[tls]",
-            "certificate = \"\(local.certificates)/\(party.identity).crt\"",
-            "key = \"\(local.certificates)/\(party.identity).key\"", "ca = \"\(local.certificates)/ca.crt\"", "",
-            "[listen]", "address = \"127.0.0.1:\(ports[0])\"", "monitor = \"127.0.0.1:\(ports[1])\"", "",
-            "[storage]", "encryption = \"none\"", "", tables,
-        ]
-        try Files.write(lines.joined(separator: "\n"), to: file + ".toml")
-        let process = try ChildProcess(
-            InstalledPrograms.path("kho-http"), ["--config", file + ".toml"], output: file + ".log",
-            errors: file + ".log")
-        cluster.clears(process: process.pid)
-        return Service(process: process, port: ports[0])
+    private static func start(_ party: DemoParty, _ tables: String, _ cluster: DemoCluster) throws -> LocalHTTP {
+        let service = try LocalHTTP(
+            cluster.local, certificate: party.identity, more: "[storage]\nencryption = \"none\"\n" + tables)
+        cluster.clears(process: service.process.pid)
+        return service
     }
 
     // MARK: What it shows
@@ -140,7 +122,7 @@ struct DemoWeb {
     }
 
     /// Sends one request; nil without an answer.
-    private static func ask(_ service: Service, _ path: String, _ token: String? = nil) -> Answer? {
+    private static func ask(_ service: LocalHTTP, _ path: String, _ token: String? = nil) -> Answer? {
         let connection = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(connection) }
         var address = sockaddr_in()

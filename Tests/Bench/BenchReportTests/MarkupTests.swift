@@ -1,3 +1,4 @@
+import Reports
 import Testing
 
 @testable import BenchReport
@@ -5,20 +6,21 @@ import Testing
 @Suite struct MarkupTests {
     @Test func whatIsPutInIsEscaped() {
         let name = "<script>alert('x')</script> & \"y\""
-        let markup: Markup = "<p title=\"\(name)\">\(name)</p>"
+        let markup: HTML = "<p title=\"\(name)\">\(name)</p>"
         let escaped = "&lt;script&gt;alert(&#39;x&#39;)&lt;/script&gt; &amp; &quot;y&quot;"
         #expect(markup.text == "<p title=\"\(escaped)\">\(escaped)</p>")
     }
 
     @Test func markupIsPutInAsItIs() {
-        let bold: Markup = "<b>\("a<b")</b>"
-        let list: Markup = "<p>\([bold, bold])</p>"
+        let bold: HTML = "<b>\("a<b")</b>"
+        let list: HTML = "<p>\([bold, bold])</p>"
         #expect(list.text == "<p><b>a&lt;b</b><b>a&lt;b</b></p>")
         #expect(([bold, bold].joined(", ")).text == "<b>a&lt;b</b>, <b>a&lt;b</b>")
     }
 
     @Test func controlsThatHTMLForbidsAreReplaced() {
-        #expect(Markup.escaped("a\u{0}b\u{1B}c\td\ne") == "a\u{FFFD}b\u{FFFD}c\td\ne")
+        let markup: HTML = "\("a\u{0}b\u{1B}c\td\ne")"
+        #expect(markup.text == "a\u{FFFD}b\u{FFFD}c\td\ne")
     }
 
     @Test(arguments: [
@@ -26,6 +28,6 @@ import Testing
         (.infinity, "0"), (.nan, "0"), (1e300, "0"),
     ])
     func coordinatesAreShort(value: Double, text: String) {
-        #expect(Markup.coordinate(value) == text)
+        #expect(HTML.coordinate(value) == text)
     }
 }

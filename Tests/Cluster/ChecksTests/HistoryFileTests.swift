@@ -1,40 +1,34 @@
 import Checks
+import Core
 import Glibc
 import Testing
 
 @Suite struct HistoryFileTests {
     let path = "/tmp/kho-history-\(getpid())-\(UInt64.random(in: 0 ... .max))"
 
-    private func bytes() -> [UInt8] {
-        let file = open(path, O_RDONLY | O_CLOEXEC)
-        defer { close(file) }
-        var buffer = [UInt8](repeating: 0, count: 1 << 16)
-        return Array(buffer[..<max(0, read(file, &buffer, buffer.count))])
-    }
-
     /// What the file of a small run holds.
-    private func written() throws -> [UInt8] {
-        let writer = try HistoryWriter(path: path, by: "a \"test\"\n\u{1}\\ of Kho")
-        defer { unlink(path) }
-        let put = try writer.call(Operation(name: 0, client: 3, session: 9, key: "khóa \"1\"\t", kind: .put, written: 7, condition: .absent, called: 10))
-        let update = try writer.call(Operation(name: 0, client: 4, key: "b", kind: .update, written: 8, condition: .modifiedAt(5), called: 11))
-        try writer.answer(put, at: 20, .written(index: 55))
-        let read = try writer.call(Operation(name: 0, client: 3, key: "b", kind: .read, mayBeStale: true, called: 21))
-        try writer.answer(update, at: 22, .refused(index: nil))
-        try writer.answer(read, at: 23, .read(value: 0, modified: nil, index: 56, ageMilliseconds: 4))
-        let delete = try writer.call(Operation(name: 0, client: 5, key: "b", kind: .delete, condition: .present, called: 24))
-        try writer.answer(delete, at: 25, .unknown)
-        let failed = try writer.call(Operation(name: 0, client: 5, key: "b", kind: .delete, called: 26))
-        try writer.answer(failed, at: 27, .failed)
-        try writer.final(key: "khóa \"1\"\t", at: 100, value: 7, modified: 55, index: 60)
-        try writer.end(at: 110)
-        writer.close()
-        #expect(throws: ChecksError.self) { try writer.end(at: 111) }
-        return bytes()
+    private func written() -> [UInt8] {
+        let text = #"""
+            {"history":1,"by":"a \"test\"\u000a\u0001\\ of Kho"}
+            {"call":1,"at":10,"client":3,"session":9,"do":"put","key":"khóa \"1\"\u0009","value":7,"if":"absent"}
+            {"call":2,"at":11,"client":4,"do":"update","key":"b","value":8,"if":5}
+            {"ok":1,"at":20,"index":55}
+            {"call":3,"at":21,"client":3,"do":"read","key":"b","stale":true}
+            {"refused":2,"at":22}
+            {"ok":3,"at":23,"value":0,"index":56,"age":4}
+            {"call":4,"at":24,"client":5,"do":"delete","key":"b","if":"present"}
+            {"unknown":4,"at":25}
+            {"call":5,"at":26,"client":5,"do":"delete","key":"b"}
+            {"failed":5,"at":27}
+            {"final":"khóa \"1\"\u0009","at":100,"value":7,"modified":55,"index":60}
+            {"end":true,"at":110}
+
+            """#
+        return Array(text.utf8)
     }
 
     @Test func whatWasWrittenIsRead() throws {
-        let history = try History(bytes: try written(), name: "file")
+        let history = try History(bytes: written(), name: "file")
         #expect(history.torn == [] && history.hasEnd)
         var expected = [
             Operation(
@@ -54,7 +48,7 @@ import Testing
     }
 
     @Test func aTornLineIsIgnoredAndTold() throws {
-        let whole = try written()
+        let whole = written()
         let firstLine = try #require(whole.firstIndex(of: 0x0A))
         for length in firstLine + 1...whole.count {
             let part = Array(whole[..<length])
@@ -145,13 +139,16 @@ import Testing
         for (part, value) in [("1", 1), ("2", 2)] as [(String, UInt64)] {
             let path = path + "-" + part
             paths.append(path)
-            let writer = try HistoryWriter(path: path, by: part)
-            let name = try writer.call(Operation(name: 0, client: 1, key: "a", kind: .put, written: value, called: 10 * value))
-            try writer.answer(name, at: 10 * value + 1, .written(index: 10 + value))
+            var text = """
+                {"history":1,"by":"\(part)"}
+                {"call":1,"at":\(10 * value),"client":1,"do":"put","key":"a","value":\(value)}
+                {"ok":1,"at":\(10 * value + 1),"index":\(10 + value)}
+
+                """
             if part == "2" {
-                let read = try writer.call(Operation(name: 0, client: 1, key: "a", kind: .read, called: 30))
-                try writer.answer(read, at: 31, .read(value: 1, modified: 11, index: nil, ageMilliseconds: 0))
+                text += #"{"call":2,"at":30,"client":1,"do":"read","key":"a"}"# + "\n" + #"{"ok":2,"at":31,"value":1,"modified":11}"# + "\n"
             }
+            try FileAccess.replace(path, Array(text.utf8))
         }
         let verdict = Checker.check(try History(reading: paths))
         #expect(verdict.kinds == [.notLinearizable])

@@ -87,9 +87,7 @@ import Testing
 
     /// Otherwise half a minute of a scenario would claim what it cannot have seen.
     @Test func everyFaultOfTheHouseIsPlannedWithinHalfAMinute() throws {
-        let folder = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../Cluster/Scenarios/Files").standardizedFileURL
-        for name in try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted() {
-            let scenario = try Scenario.load(folder.path + "/" + name)
+        for (name, scenario) in try scenariosOfTheProject() {
             let schedule = Schedule(scenario, seconds: min(FaultTally.secondsMin, scenario.seconds), seed: 1)
             let tally = FaultTally(schedule)
             for fault in scenario.faults { #expect(tally.planned[fault.kind, default: 0] > 0, "\(name): \(fault.kind.rawValue)") }

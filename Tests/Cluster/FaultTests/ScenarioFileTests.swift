@@ -13,11 +13,10 @@ import Testing
     private let head = "name = \"s\"\nabout = \"a test\"\n"
 
     @Test func everyScenarioOfTheHouseIsSound() throws {
-        let folder = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../Cluster/Scenarios/Files").standardizedFileURL
-        let names = try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted()
-        #expect(names.count > 58)
-        for name in names {
-            let scenario = try Scenario.load(folder.path + "/" + name)
+        let scenarios = try scenariosOfTheProject()
+        #expect(scenarios.count > 58)
+        for (name, scenario) in scenarios {
+            #expect((scenario.storage == 5) == name.hasSuffix("-5.toml") || name.hasPrefix("short-"), "\(name)")
             #expect(scenario.name + ".toml" == name)
             let schedule = Schedule(scenario, seconds: 60, seed: 1)
             #expect(!schedule.occurrences.isEmpty || !scenario.logFaults.isEmpty || scenario.year != nil || name.hasPrefix("calm"), "\(name): nothing happens")

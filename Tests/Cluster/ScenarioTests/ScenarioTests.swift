@@ -27,7 +27,7 @@ import Testing
     /// A node that waits for signals is seen to leave SIGTERM to whoever waits, so that a scenario's stop is sent at once.
     @Test func aNodeIsSeenToHear() async throws {
         let folder = try TemporaryFolder(prefix: "kho-signal-test")
-        let cluster = LocalCluster(name: "signals", folder: folder.path, programs: try programs)
+        let cluster = LocalCluster(name: "signals", folder: folder.path, programs: try BuiltPrograms.folder)
         try cluster.makeAuthority()
         try cluster.makeNodes(storage: 1, query: 0)
         try cluster.start("n1")
@@ -41,19 +41,6 @@ import Testing
         #expect(cluster.stop("n1") == 0)
     }
 
-    /// The folder of the test binary, where `kho` and `khod` are too.
-    private var programs: String {
-        get throws {
-            for path in ["/proc/self/exe"] + CommandLine.arguments {
-                let folder = URL(fileURLWithPath: path).resolvingSymlinksInPath().deletingLastPathComponent()
-                for candidate in [folder, folder.deletingLastPathComponent(), folder.deletingLastPathComponent().deletingLastPathComponent()] {
-                    if ["kho", "khod"].allSatisfy({ Files.exists(candidate.path + "/" + $0) }) { return candidate.path }
-                }
-            }
-            throw ScenarioFailure("kho and khod are not beside the tests; Tests/build makes them")
-        }
-    }
-
     private func hold(_ name: String) async throws {
         let file = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../Cluster/Scenarios/Files/\(name).toml").standardizedFileURL.path
         var scenario = try Scenario.load(file)
@@ -62,7 +49,7 @@ import Testing
         let seed = TestSeed.value >> 16
         let folder = try TemporaryFolder(prefix: "kho-scenario-test")
         print("\(name): seed \(seed)")
-        let run = await Run(scenario, seconds: nil, seed: seed, folder: folder.path, programs: try programs) { _ in }
+        let run = await Run(scenario, seconds: nil, seed: seed, folder: folder.path, programs: try BuiltPrograms.folder) { _ in }
         let verdict = try await run.run()
         #expect(verdict.holds, "\(verdict.text)\n\(verdict.faults.joined(separator: "\n"))")
         #expect(verdict.operations > 50)

@@ -93,7 +93,7 @@ import Testing
         try await register.put("2400000001", "Quán Sen", note: "hidden")
         #expect(try await register.changes("fields=name&" + third.since).keys == [])
         #expect(try await register.changes("prefix=25").keys == [])
-        let log = register.served.bus.log
+        let log = register.served.bus.files + ".out"
         try await until("the log has all five") { try Files.text(log).ranges(of: "consumer/tax/shops").count == 5 }
         #expect(try !Files.text(log).contains(position.prefix(20)) && !Files.text(log).contains("2400000001"))
     }

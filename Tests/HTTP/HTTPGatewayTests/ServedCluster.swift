@@ -9,15 +9,6 @@ import Testing
 ///
 /// `@unchecked Sendable` because those tests run one after the other, and their child tasks only send requests.
 final class ServedCluster: @unchecked Sendable {
-    /// A running `kho-http`.
-    struct Service {
-        let port: Int
-        let monitor: Int
-        /// The file of its request log.
-        let log: String
-        let process: ChildProcess
-    }
-
     /// Makes one for a suite.
     struct Scope: SuiteTrait, TestScoping {
         func provideScope(
@@ -35,11 +26,11 @@ final class ServedCluster: @unchecked Sendable {
     @TaskLocal static var current: ServedCluster?
 
     let cluster: LocalCluster
-    private var services: [Service] = []
+    private var services: [LocalHTTP] = []
     /// Takes tokens.
-    var bus: Service { services[0] }
+    var bus: LocalHTTP { services[0] }
     /// Everybody is anonymous.
-    var open: Service { services[1] }
+    var open: LocalHTTP { services[1] }
 
     init(in folder: String) throws {
         cluster = LocalCluster(name: "served", folder: folder, programs: try BuiltPrograms.folder)
@@ -72,29 +63,13 @@ final class ServedCluster: @unchecked Sendable {
     }
 
     /// Starts another `kho-http`. With `timeouts`, each of its timeouts is so many milliseconds.
-    func serve(takesTokens: Bool, timeouts: Int = 30_000, more: String = "") async throws -> Service {
-        let ports = HeldPort.forGood(2)
-        let name = "\(cluster.folder)/http-\(ports[0])"
-        let configuration = """
-            nodes = ["\(cluster.queryNodes[0].clientAddress)"]
-            url = "https://data.example.vn"
-            [tls]
-            certificate = "certificates/http.crt"
-            key = "certificates/http.key"
-            ca = "certificates/ca.crt"
-            [listen]
-            address = "127.0.0.1:\(ports[0])"
-            monitor = "127.0.0.1:\(ports[1])"
-            \(takesTokens ? "[tokens]\nheader = \"Authorization\"" : "")
-            \(more)
-            """
-        try Files.write(configuration, to: name + ".toml")
-        let process = try ChildProcess(
-            cluster.programs + "/kho-http", ["--config", name + ".toml", "--patience", "\(timeouts)"],
-            output: name + ".out", errors: name + ".err")
-        let service = Service(port: ports[0], monitor: ports[1], log: name + ".out", process: process)
+    func serve(takesTokens: Bool, timeouts: Int = 30_000, more: String = "") async throws -> LocalHTTP {
+        let service = try LocalHTTP(
+            cluster, certificate: "http", url: "https://data.example.vn", nodes: [cluster.queryNodes[0].clientAddress],
+            more: (takesTokens ? "[tokens]\nheader = \"Authorization\"\n" : "") + more,
+            arguments: ["--patience", "\(timeouts)"])
         services.append(service)
-        try await until("kho-http listens") { try Files.text(name + ".err").contains("ready: ") }
+        try await until("kho-http listens") { try Files.text(service.files + ".err").contains("ready: ") }
         return service
     }
 

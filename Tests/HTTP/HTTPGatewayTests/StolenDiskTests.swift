@@ -87,7 +87,7 @@ struct StolenDiskTests {
         try await until("health fails") {
             try cluster.run(["cluster", "health"]).output.contains(/encryption +no +n1 keeps \S+disclosures/)
         }
-        let http: String = served.bus.log.replacing(/out$/, with: "toml")
+        let http: String = served.bus.files + ".toml"
         for (program, file) in [(cluster.khod, node.configuration), (cluster.programs + "/kho-http", http)] {
             for words in [["--config", file], ["--config", file, "--check"]] {
                 let result: CommandResult = try ChildProcess.run(program, words)

@@ -186,7 +186,7 @@ import Testing
         let page: ShownPage = try await Person(port: port, token: nil).get("/kho/\(token)/en/datasets/ho")
         #expect(page.status == 200)
         #expect(page.links.filter { !$0.hasPrefix("/kho/\(token)/") } == ["/kho/style.css", "#main"])
-        let log: String = "\(office.cluster.folder)/http-\(port).out"
+        let log: String = "\(office.cluster.folder)/pages-\(port).out"
         try await until("the request is logged") { try Files.text(log).contains(" 200 - consumer/owner/owner ") }
         #expect(try !Files.text(log).contains(token.suffix(20)))
     }

@@ -78,33 +78,17 @@ final class StewardOffice: @unchecked Sendable {
         cluster.killAll()
     }
 
-    /// Starts another `kho-http`, and returns its port. Its request log is `http-PORT.out` in the cluster's folder.
+    /// Starts another `kho-http`, and returns its port. Its request log is `pages-PORT.out` in the cluster's folder.
     func serve(
         node: Int = 0, url: String = StewardOffice.url, certificate: String = "pages",
         tables: String = "[tokens]\nheader = \"Authorization\"\n[steward]\nsign_out = \"/sign-out\""
     ) async throws -> Int {
-        let held: [Int] = HeldPort.forGood(2)
-        let name: String = "\(cluster.folder)/http-\(held[0])"
-        let configuration: String = """
-            nodes = ["\(cluster.queryNodes[node].clientAddress)"]
-            url = "\(url)"
-            [tls]
-            certificate = "certificates/\(certificate).crt"
-            key = "certificates/\(certificate).key"
-            ca = "certificates/ca.crt"
-            [listen]
-            address = "127.0.0.1:\(held[0])"
-            monitor = "127.0.0.1:\(held[1])"
-            \(tables)
-            """
-        try Files.write(configuration, to: name + ".toml")
-        processes.append(
-            try ChildProcess(
-                cluster.programs + "/kho-http", ["--config", name + ".toml"], output: name + ".out",
-                errors: name + ".err"))
-        try await until("kho-http listens") { try Files.text(name + ".err").contains("ready: ") }
-        ports.append(held[0])
-        return held[0]
+        let service = try LocalHTTP(
+            cluster, certificate: certificate, url: url, nodes: [cluster.queryNodes[node].clientAddress], more: tables)
+        processes.append(service.process)
+        try await until("kho-http listens") { try Files.text(service.files + ".err").contains("ready: ") }
+        ports.append(service.port)
+        return service.port
     }
 
     // MARK: The catalogue and the records

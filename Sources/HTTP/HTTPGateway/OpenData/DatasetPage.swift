@@ -31,18 +31,18 @@ struct DatasetPages {
         if let pause = dataset.published.pause {
             notices.append("<p class=\"notice\">\(words.pause(pause)) \(isolated: pause.reason)</p>")
         } else if listing == nil {
-            notices.append("<p class=\"notice\">\(words.pausedText)</p>")
+            notices.append("<p class=\"notice\">\(words.say("The publisher has paused this dataset."))</p>")
         }
         let records: [HTML] = listing.map { [firstRecords($0)] } ?? []
         return site.page(
             title: name, path: dataset.path, trail: agencyTrail, in: language,
             """
-            <p class="kind">\(words.dataset)</p>
+            <p class="kind">\(words.say("Dataset"))</p>
             <h1>\(isolated: name)</h1>
             \(notices)\(about)
             \(facts(count: listing?.total))
             \(records)
-            <section><h2 id="fields">\(words.fields)</h2>
+            <section><h2 id="fields">\(words.say("Fields"))</h2>
             \(fields)</section>
             """)
     }
@@ -51,13 +51,13 @@ struct DatasetPages {
         let command =
             "curl -o \(dataset.published.code).csv \(site.url)\(Download.csv.path(of: dataset.published.code))"
         return """
-            <p class="screen"><a class="button" href="\(address)/records">\(words.browse)</a></p>
-            <section class="screen"><h2 id="download">\(words.download)</h2>
-            <p>\(words.downloadHint)</p>
+            <p class="screen"><a class="button" href="\(address)/records">\(words.say("Browse all records"))</a></p>
+            <section class="screen"><h2 id="download">\(words.say("Download"))</h2>
+            <p>\(words.say("The whole dataset, always as it is now."))</p>
             \(downloads(listing.choice))
-            <p>\(words.commandHint)</p><pre tabindex="0"><code>\(command)</code></pre>
-            <p><a href="\(address)/api">\(words.api)</a></p></section>
-            <section><h2 id="records">\(words.firstRecords)</h2>
+            <p>\(words.say("Or from a command line:"))</p><pre tabindex="0"><code>\(command)</code></pre>
+            <p><a href="\(address)/api">\(words.say("Using the API"))</a></p></section>
+            <section><h2 id="records">\(words.say("First records"))</h2>
             \(searchForm(listing.choice))
             \(table(listing))</section>
             """
@@ -67,28 +67,32 @@ struct DatasetPages {
         let dataset = self.dataset.published
         var facts: [(String, HTML)] = []
         let agency = "\(site.root(language))/agencies/\(dataset.publisher.code)"
-        facts.append((words.publisher, "<a href=\"\(agency)\">\(isolated: dataset.publisher.name)</a>"))
-        if let count { facts.append((words.records, "\(words.count(count))")) }
+        facts.append((words.say("Publisher"), "<a href=\"\(agency)\">\(isolated: dataset.publisher.name)</a>"))
+        if let count { facts.append((words.say("Records"), "\(words.count(count))")) }
         if let time = dataset.figures?.changedAt {
-            facts.append((words.changed, "\(Readable.time(time, in: language))"))
+            facts.append((words.say("Last change"), "\(Readable.time(time, in: language))"))
         }
         if let frequency = dataset.about.frequency {
-            facts.append((words.frequency, "\(words.name(of: frequency))"))
+            facts.append((words.say("Updated"), "\(words.name(of: frequency))"))
         }
         // Only addresses of the web are links: the catalogue takes no others, and a page does not rely on it.
         if let licence = dataset.about.licence, licence.isWebAddress {
-            facts.append((words.licence, "<a href=\"\(licence)\" rel=\"license noreferrer\">\(licence)</a>"))
+            facts.append((words.say("Licence"), "<a href=\"\(licence)\" rel=\"license noreferrer\">\(licence)</a>"))
         } else {
-            facts.append((words.licence, "\(dataset.about.licence ?? words.noLicence)"))
+            facts.append(
+                (
+                    words.say("Licence"),
+                    "\(dataset.about.licence ?? words.say("The publisher has not stated a licence."))"
+                ))
         }
         if let contact = dataset.about.contact {
-            facts.append((words.contact, "<a href=\"mailto:\(contact.percentEncodedAddress)\">\(contact)</a>"))
+            facts.append((words.say("Contact"), "<a href=\"mailto:\(contact.percentEncodedAddress)\">\(contact)</a>"))
         }
         if !dataset.about.keywords.isEmpty {
             let links: [HTML] = dataset.about.keywords.map {
                 "<a href=\"\(site.root(language))/?q=\($0.percentEncoded)\" rel=\"nofollow\">\(isolated: $0)</a>"
             }
-            facts.append((words.keywords, links.joined(by: ", ")))
+            facts.append((words.say("Keywords"), links.joined(by: ", ")))
         }
         let rows: [HTML] = facts.map { "<div><dt>\($0.0)</dt><dd>\($0.1)</dd></div>\n" }
         return "<dl>\(rows)</dl>"
@@ -99,9 +103,9 @@ struct DatasetPages {
         let links: [HTML] = Download.allCases.map { format in
             let hint =
                 switch format {
-                case .xlsx: words.excelHint
-                case .csv: words.csvHint
-                case .ndjson: words.jsonHint
+                case .xlsx: words.say("opens in Excel and LibreOffice")
+                case .csv: words.say("for programs that process data")
+                case .ndjson: words.say("a record a line")
                 }
             let file = site.base.text + format.path(of: dataset.published.code) + choice.apiParameters.query
             return """
@@ -118,7 +122,7 @@ struct DatasetPages {
             var kind: HTML = "\(words.name(of: field.kind))"
             if let list = dataset.codeLists[field.id] {
                 let page = "\(site.root(language))/datasets/\(list.code)"
-                kind = "\(kind), \(words.codeList) <a href=\"\(page)\">\(isolated: list.name(in: language))</a>"
+                kind = "\(kind), \(words.say("codes of")) <a href=\"\(page)\">\(isolated: list.name(in: language))</a>"
             }
             return """
                 <tr><th scope="row"><code>\(field.name)</code></th><td>\(isolated: field.shownTitle)</td>\
@@ -126,12 +130,12 @@ struct DatasetPages {
 
                 """
         }
-        var key: HTML = "\(words.key)"
+        var key: HTML = "\(words.say("the record's key"))"
         if let title = dataset.published.keyTitle { key = "\(isolated: title) (\(key))" }
         return """
             <div class="wide" role="region" aria-labelledby="fields" tabindex="0"><table>
-            <thead><tr><th scope="col">\(words.field)</th><th scope="col">\(words.meaning)</th>\
-            <th scope="col">\(words.kind)</th></tr></thead>
+            <thead><tr><th scope="col">\(words.say("Field"))</th><th scope="col">\(words.say("Meaning"))</th>\
+            <th scope="col">\(words.say("Type"))</th></tr></thead>
             <tbody><tr><th scope="row"><code>\(dataset.published.keyName)</code></th><td>\(key)</td>\
             <td>\(words.name(of: .string))</td></tr>
             \(rows)</tbody></table></div>

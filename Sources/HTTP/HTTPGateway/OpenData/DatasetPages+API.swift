@@ -13,29 +13,36 @@ extension DatasetPages {
             return "<h2>\(title)</h2>\(about)<pre tabindex=\"0\"><code>\(command)</code></pre>\n"
         }
         var examples = [
-            example(words.apiFields, "", ""),
-            example(words.apiPages, words.apiPagesText, "/records", "limit=100"),
-            example(words.apiRecord, words.apiRecordText, "/records/KEY"),
+            example(words.say("Describe the fields"), "", ""),
+            example(words.say("Read page by page"), words.apiPagesText, "/records", "limit=100"),
+            example(
+                words.say("Read one record"), words.say("Replace KEY with its key, escaped as in URLs."), "/records/KEY"
+            ),
         ]
         let search = dataset.searched.first.map {
             dataset.hasQuestions ? "\($0.name) CONTAINS WORDS 'an'" : "fold(\($0.name)) STARTS WITH 'a'"
         }
         if let condition = search ?? dataset.fields.first.map({ "\($0.name) IS NOT NULL" }) {
-            examples.append(example(words.apiSearch, words.apiSearchText, "/records", "where=\(condition)"))
+            examples.append(
+                example(words.say("Search and filter"), words.apiSearchText, "/records", "where=\(condition)"))
         }
         let orders = dataset.fields.compactMap(dataset.indexedOrder)
         if let order = orders.first {
-            let text = "\(words.apiSortText) \(orders.joined(separator: ", "))."
-            examples.append(example(words.apiSort, text, "/records", "order=\(order) DESC"))
+            let text = "\(words.say("The records can be sorted by:")) \(orders.joined(separator: ", "))."
+            examples.append(example(words.say("Sort"), text, "/records", "order=\(order) DESC"))
         }
-        let byField = dataset.filtered.first.map { example(words.apiCount, "", "/count", "by=\($0.name)") }
-        examples += [byField ?? example(words.apiCount, "", "/count"), example(words.apiFile, "", "/records.csv")]
+        let byField = dataset.filtered.first.map { example(words.say("Count"), "", "/count", "by=\($0.name)") }
+        examples += [
+            byField ?? example(words.say("Count"), "", "/count"),
+            example(words.say("Download a file"), "", "/records.csv"),
+        ]
         return site.page(
-            title: "\(words.api) – \(name)", path: dataset.path + "/api", trail: trail, in: language,
+            title: "\(words.say("Using the API")) – \(name)", path: dataset.path + "/api", trail: trail, in: language,
             """
-            <h1>\(isolated: name) <small>\(words.api)</small></h1>
-            <p>\(words.apiText) \(words.apiLimitText)</p>
-            <h2>\(words.apiDocument)</h2>
+            <h1>\(isolated: name) <small>\(words.say("Using the API"))</small></h1>
+            <p>\(words.say("Programs can read this data as JSON, without an account, and from any web page.")) \
+            \(words.apiLimitText)</p>
+            <h2>\(words.say("OpenAPI document"))</h2>
             <p>\(words.apiDocumentText)</p>
             <p><a class="button" href="\(document)">OpenAPI 3.1</a>
             <a class="button" href="\(document)?version=3.0" rel="nofollow">OpenAPI 3.0</a></p>

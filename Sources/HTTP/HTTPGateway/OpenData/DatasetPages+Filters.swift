@@ -26,9 +26,13 @@ extension DatasetPages {
             "<li><a href=\"\(valuesAddress($0, choice))\" rel=\"nofollow\">\(isolated: $0.shownTitle)</a></li>\n"
         }
         let counts: HTML =
-            links.isEmpty ? "" : "<section><h3>\(words.countBy)</h3><ul class=\"counted\">\(links)</ul></section>"
+            links.isEmpty
+            ? "" : "<section><h3>\(words.say("Count by column"))</h3><ul class=\"counted\">\(links)</ul></section>"
         return
-            "<aside aria-labelledby=\"filters\"><h2 id=\"filters\">\(words.filters)</h2>\n\(sections)\(counts)</aside>"
+            """
+            <aside aria-labelledby=\"filters\"><h2 id=\"filters\">\(words.say("Filters"))</h2>\
+            \n\(sections)\(counts)</aside>
+            """
     }
 
     private func valuesAddress(_ field: FieldDefinition, _ choice: RecordChoice) -> String {
@@ -49,18 +53,18 @@ extension DatasetPages {
             return "<a class=\"button\" href=\"\(page)\" rel=\"nofollow\">\(text)</a> "
         }
         let (before, after) = (min(choice.seen, UInt64(Limits.webListedValues)), choice.seen + UInt64(values.count))
-        let back: HTML = before > 0 ? button(words.previousPage, seen: choice.seen - before) : ""
-        let more: HTML = after < all ? button(words.nextPage, seen: after) : ""
+        let back: HTML = before > 0 ? button(words.say("Previous page"), seen: choice.seen - before) : ""
+        let more: HTML = after < all ? button(words.say("Next page"), seen: after) : ""
         let unfinished: HTML = counts.tally.isComplete ? "" : countNotice(at: path, choice)
         return site.page(
             title: "\(field.shownTitle) – \(name)", path: dataset.path + path,
             query: choice.parameters(of: dataset).query, trail: trail, isIndexed: false, in: language,
             """
-            <p class="kind">\(words.filters)</p>
+            <p class="kind">\(words.say("Filters"))</p>
             <h1>\(isolated: field.shownTitle) <small>(\(words.number(UInt64(all))))</small></h1>
             \(conditions(choice, names))\(unfinished)
             <div class="values">\(bars(ordered, of: counts, choice, names))</div>
-            <p class="pager">\(back)\(more)\(link(to: choice.firstPage, "", "\(words.backToRecords)"))</p>
+            <p class="pager">\(back)\(more)\(link(to: choice.firstPage, "", "\(words.say("Back to the records"))"))</p>
             """)
     }
 
@@ -68,12 +72,15 @@ extension DatasetPages {
     func countNotice(at path: String, _ choice: RecordChoice) -> HTML {
         let again = address + path + choice.parameters(of: dataset).query
         return
-            "<p class=\"notice\">\(words.countStopped) <a href=\"\(again)\" rel=\"nofollow\">\(words.countOn)</a></p>"
+            """
+            <p class=\"notice\">\(words.countStopped) <a href=\"\(again)\" rel=\"nofollow\">\
+            \(words.say("Continue counting"))</a></p>
+            """
     }
 
     /// A value of a filter for people.
     func label(_ value: String, of field: FieldDefinition, _ names: CodeNames) -> HTML {
-        if value.isEmpty { return "\(words.empty)" }
+        if value.isEmpty { return "\(words.say("(empty)"))" }
         return named(TypedValue.shown(value, of: field, in: language), in: field, names)
     }
 
@@ -82,7 +89,11 @@ extension DatasetPages {
     private func bars(_ values: [String], of counts: FieldCounts, _ choice: RecordChoice, _ names: CodeNames) -> HTML {
         let (field, tally) = (counts.field, counts.tally)
         guard !values.isEmpty else {
-            return "<p class=\"soft\">\(tally.isComplete ? words.noneChosen : words.notCounted)</p>"
+            return
+                """
+                <p class=\"soft\">\
+                \(tally.isComplete ? words.say("No record matches.") : words.say("Not counted yet."))</p>
+                """
         }
         let most = max(tally.groups.values.max() ?? 1, 1)
         let byName = Dictionary(grouping: values) { names.name(of: $0, in: field) }
@@ -97,7 +108,7 @@ extension DatasetPages {
                 <b>\(tally.isComplete ? "" : "≥ ")\(words.number(records))</b>\
                 <svg aria-hidden="true" width="100%" height="6"><rect width="\("\(percent)")%" height="6"/></svg>
                 """
-            let state: HTML = isChosen ? " aria-current=\"true\" title=\"\(words.remove)\"" : ""
+            let state: HTML = isChosen ? " aria-current=\"true\" title=\"\(words.say("Remove"))\"" : ""
             return "<li>\(link(to: choice.filtering(field, by: isChosen ? nil : value), state, content))</li>\n"
         }
         return "<ul class=\"bars\">\(items)</ul>"

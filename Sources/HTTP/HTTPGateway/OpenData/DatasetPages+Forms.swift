@@ -11,23 +11,24 @@ extension DatasetPages {
         let chosen: String = choice.searched.name(in: dataset)
         let columns: [(name: String, title: String)] = dataset.searched.map { ($0.name, $0.shownTitle) }
         var list: HTML = options(columns + [key], chosen: chosen)
-        var (label, hint) = (words.beginsWith, words.beginningHint)
+        var (label, hint) = (words.say("Begins with"), words.beginningHint)
         if dataset.hasQuestions {
             let worded: [FieldDefinition] = dataset.worded
             let isAll: Bool = worded.count > dataset.searched.count && dataset.codeLists.isEmpty
-            let all: HTML = options([("", isAll ? words.allTexts : words.mainTexts)], chosen: chosen)
-            list = "\(all)<optgroup label=\"\(words.beginningOf)\">\(list)</optgroup>"
-            label = words.searchFor
+            let all: HTML = options(
+                [("", isAll ? words.say("All text columns") : words.say("The main text columns"))], chosen: chosen)
+            list = "\(all)<optgroup label=\"\(words.say("The beginning of"))\">\(list)</optgroup>"
+            label = words.say("Search for")
             if chosen.isEmpty {
                 hint = words.wordsHint + (isAll ? "" : " " + words.searchedColumns(worded.map(\.shownTitle)))
             }
         }
         return """
             <form role="search" class="fields" action="\(address)/records" method="get">
-            <p><label for="in">\(words.searchIn)</label><select id="in" name="in">\(list)</select></p>
+            <p><label for="in">\(words.say("Search in"))</label><select id="in" name="in">\(list)</select></p>
             <p class="text"><label for="q">\(label)</label>\
             <input type="search" id="q" name="q" value="\(choice.text)" maxlength="160" aria-describedby="hint"></p>
-            <button>\(words.searchButton)</button>\(hidden(choice.withoutText))
+            <button>\(words.say("Search"))</button>\(hidden(choice.withoutText))
             <p id="hint" class="soft">\(hint)</p>
             </form>
             """
@@ -42,16 +43,16 @@ extension DatasetPages {
         let operators: [(name: String, title: String)] = dataset.operators.map { ($0.rawValue, words.phrase($0)) }
         let state: HTML = choice.draft.column.isEmpty ? "" : " open"
         return """
-            <details class="screen"\(state)><summary>\(words.addCondition)</summary>
+            <details class="screen"\(state)><summary>\(words.say("Add a condition on a column"))</summary>
             <form class="fields" action="\(address)/records" method="get">
-            <p><label for="column">\(words.comparedColumn)</label>\
+            <p><label for="column">\(words.say("In the column"))</label>\
             <select id="column" name="column">\(options(columns, chosen: choice.draft.column))</select></p>
-            <p><label for="op">\(words.comparison)</label>\
+            <p><label for="op">\(words.say("Comparison"))</label>\
             <select id="op" name="op">\(options(operators, chosen: choice.draft.comparison))</select></p>
-            <p class="text"><label for="value">\(words.comparedValue)</label>\
+            <p class="text"><label for="value">\(words.say("With the value"))</label>\
             <input id="value" name="value" value="\(choice.draft.value)" maxlength="160" \
             aria-describedby="value-hint"></p>
-            <button>\(words.applyCondition)</button>\(hidden(choice.firstPage))
+            <button>\(words.say("Filter the table"))</button>\(hidden(choice.firstPage))
             <p id="value-hint" class="soft">\(words.valueHint)</p>
             </form></details>
             """
@@ -60,10 +61,10 @@ extension DatasetPages {
     /// The forms with what was typed, and what to correct. A table would look like the answer.
     func refused(_ choice: RecordChoice, _ failure: ColumnCondition.Failure) -> HTML {
         site.page(
-            title: "\(words.wrongChoice) – \(name)", path: dataset.path + "/records",
+            title: "\(words.say("This selection cannot be shown")) – \(name)", path: dataset.path + "/records",
             query: choice.parameters(of: dataset).query, trail: trail, isIndexed: false, isWide: true, in: language,
             """
-            <h1>\(isolated: name) <small>\(words.wrongChoice)</small></h1>
+            <h1>\(isolated: name) <small>\(words.say("This selection cannot be shown"))</small></h1>
             <p class="notice" role="alert">\(words.advice(failure))</p>
             \(searchForm(choice))
             \(conditionForm(choice))
@@ -71,7 +72,7 @@ extension DatasetPages {
             """)
     }
 
-    private var keyTitle: String { "\(dataset.published.shownKeyTitle) (\(words.key))" }
+    private var keyTitle: String { "\(dataset.published.shownKeyTitle) (\(words.say("the record's key")))" }
 
     private func options(_ all: [(name: String, title: String)], chosen: String) -> HTML {
         let items: [HTML] = all.map { option in

@@ -6,11 +6,18 @@ import Reports
 extension DatasetPages {
     func records(_ listing: RecordListing) -> HTML {
         let choice = listing.choice
-        let title = choice.isNarrowed ? words.chosenRecords : words.allRecords
-        let jump: HTML = dataset.counted.isEmpty ? "" : "<a href=\"#filters\">\(words.filters)</a> "
+        let title = choice.isNarrowed ? words.say("Selected records") : words.say("All records")
+        let jump: HTML = dataset.counted.isEmpty ? "" : "<a href=\"#filters\">\(words.say("Filters"))</a> "
         let unfinished: HTML = listing.isCounted ? "" : countNotice(at: "/records", choice)
-        let widened: HTML = listing.isByWords ? "<p class=\"notice\">\(words.foundByWords)</p>" : ""
+        let widened: HTML =
+            listing.isByWords
+            ? "<p class=\"notice\">\(words.say("No value begins with that text. These records have its words."))</p>"
+            : ""
         let json = "\(site.base.text)/v1/datasets/\(dataset.published.code)/records\(choice.apiParameters.query)"
+        let hint: String =
+            choice.isNarrowed
+            ? words.say("All selected records, in the order of their keys.")
+            : words.say("The whole dataset, always as it is now.")
         return site.page(
             title: "\(title) – \(name)", path: dataset.path + "/records", query: choice.parameters(of: dataset).query,
             trail: trail, isIndexed: choice.isPlain, isWide: true, in: language,
@@ -19,14 +26,15 @@ extension DatasetPages {
             \(searchForm(choice))
             \(conditionForm(choice))
             \(conditions(choice, listing.names))\(widened)\(unfinished)
-            <p class="jump">\(jump)<a href="#download">\(words.download)</a></p>
+            <p class="jump">\(jump)<a href="#download">\(words.say("Download"))</a></p>
             <div class="browse"><div class="found">
             \(table(listing))
             </div>\(filters(listing))</div>
-            <section class="screen"><h2 id="download">\(words.download)</h2>
-            <p>\(choice.isNarrowed ? words.downloadChosen : words.downloadHint)</p>
+            <section class="screen"><h2 id="download">\(words.say("Download"))</h2>
+            <p>\(hint)</p>
             \(downloads(choice))
-            <p><a href="\(address)/api">\(words.api)</a>: <a href="\(json)" rel="nofollow">JSON</a></p></section>
+            <p><a href="\(address)/api">\(words.say("Using the API"))</a>: <a href="\(json)" rel="nofollow">JSON</a>\
+            </p></section>
             """)
     }
 
@@ -57,10 +65,10 @@ extension DatasetPages {
         guard !parts.isEmpty else { return "" }
         let items: [HTML] = parts.map {
             let cross: HTML = "<span aria-hidden=\"true\">&nbsp;×</span>"
-            let content: HTML = "<span class=\"unseen\">\(words.remove) </span>\($0.text)\(cross)"
+            let content: HTML = "<span class=\"unseen\">\(words.say("Remove")) </span>\($0.text)\(cross)"
             return "<li>\(link(to: $0.without, " class=\"chip\"", content))</li>"
         }
-        let all = link(to: RecordChoice(of: dataset).sorted(choice.sort), "", "\(words.removeAll)")
+        let all = link(to: RecordChoice(of: dataset).sorted(choice.sort), "", "\(words.say("Clear all"))")
         let clear: HTML = parts.count > 1 ? "<li class=\"screen\">\(all)</li>" : ""
         return "<ul class=\"conditions\">\(items)\(clear)</ul>\n"
     }
@@ -80,50 +88,57 @@ extension DatasetPages {
             title: "\(title) – \(name)", path: dataset.path + "/record", query: "?key=" + key.percentEncoded,
             trail: trail, in: language,
             """
-            <p class="kind">\(words.record)</p>
+            <p class="kind">\(words.say("Record"))</p>
             <h1>\(isolated: title)</h1>
             <dl class="record"><div><dt>\(isolated: published.shownKeyTitle)</dt><dd>\(isolated: key)</dd></div>
             \(rows)</dl>
-            <p class="screen"><a href="\(address)/records">\(words.allRecords)</a>\(api)</p>
+            <p class="screen"><a href="\(address)/records">\(words.say("All records"))</a>\(api)</p>
             """)
     }
 
     /// The whole value. A code leads to its record in the code list, and to the other records that have it.
     private func value(_ value: Value?, of field: FieldDefinition, _ names: CodeNames) -> HTML {
         let text = Readable.value(value, in: language)
-        guard !text.isEmpty else { return "<span class=\"soft\">\(words.empty)</span>" }
+        guard !text.isEmpty else { return "<span class=\"soft\">\(words.say("(empty)"))</span>" }
         guard field.kind == .bool || field.codeList != nil else { return "\(isolated: text)" }
         var shown: HTML = "\(isolated: text)"
         if let list = dataset.codeLists[field.id], names.name(of: text, in: field) != nil {
             shown = "<a href=\"\(address(ofRecord: text, in: list))\">\(named(text, in: field, names))</a>"
         }
         let same = RecordChoice(of: dataset).filtering(field, by: RecordChoice.Filter.text(of: value))
-        return "\(shown) <small class=\"screen\">· \(link(to: same, "", "\(words.sameValue)"))</small>"
+        return
+            """
+            \(shown) <small class=\"screen\">· \(link(to: same, "", "\(words.say("records with this value"))"))</small>
+            """
     }
 
     // MARK: Refusals
 
     /// The page for an address that asks for what the dataset does not offer. It repeats nothing of the address.
     var wrongChoice: HTML {
-        let way = link(to: RecordChoice(of: dataset), "", "\(words.allRecords)")
-        return site.message(words.wrongChoice, words.wrongChoiceText, way: way, in: language)
+        let way = link(to: RecordChoice(of: dataset), "", "\(words.say("All records"))")
+        return site.message(words.say("This selection cannot be shown"), words.wrongChoiceText, way: way, in: language)
     }
 
     /// The page for an order that needs an index.
     func unsorted(_ choice: RecordChoice) -> HTML {
-        let way = link(to: choice.sorted(nil), "", "\(words.backToRecords)")
-        return site.message(words.unsorted, words.unsortedText, way: way, in: language)
+        let way = link(to: choice.sorted(nil), "", "\(words.say("Back to the records"))")
+        return site.message(
+            words.say("This table cannot be sorted by that column"),
+            words.say("It is too large for that. Download the records, and sort them in a spreadsheet."), way: way,
+            in: language)
     }
 
     /// The page for a count by a field with too many values.
     func uncounted(_ field: FieldDefinition, _ choice: RecordChoice) -> HTML {
-        let way = link(to: choice.firstPage, "", "\(words.backToRecords)")
+        let way = link(to: choice.firstPage, "", "\(words.say("Back to the records"))")
         return site.message(field.shownTitle, words.tooManyValues, way: way, in: language)
     }
 
     /// The page for a page token that the node no longer takes.
     func pageExpired(_ choice: RecordChoice) -> HTML {
-        let way = link(to: choice.firstPage, "", "\(words.firstPage)")
-        return site.message(words.pageExpired, words.pageExpiredText, way: way, in: language)
+        let way = link(to: choice.firstPage, "", "\(words.say("First page"))")
+        return site.message(
+            words.say("The link to this page has expired"), words.pageExpiredText, way: way, in: language)
     }
 }

@@ -21,8 +21,11 @@ extension DatasetPages {
     func table(_ listing: RecordListing) -> HTML {
         let (choice, records) = (listing.choice, listing.found.records)
         guard !records.isEmpty else {
-            let none = choice.isFirstPage ? (choice.isNarrowed ? words.noneChosen : words.noRecords) : words.noFurther
-            let text = listing.found.ending == .last ? none : words.noneSoFar
+            let none =
+                choice.isFirstPage
+                ? (choice.isNarrowed ? words.say("No record matches.") : words.say("There are no records yet."))
+                : words.say("There are no further records.")
+            let text = listing.found.ending == .last ? none : words.say("No record in the part just read.")
             return "<p class=\"rows\">\(text)</p>\n\(pager(listing))"
         }
         let rows: [HTML] = records.map { record in
@@ -88,7 +91,7 @@ extension DatasetPages {
 
     /// The link to the first page. A scan goes only forwards, so a page does not know where the one before it began.
     private func firstPageLink(_ choice: RecordChoice) -> HTML {
-        choice.isFirstPage ? "" : link(to: choice.firstPage, "", "\(words.firstPage)")
+        choice.isFirstPage ? "" : link(to: choice.firstPage, "", "\(words.say("First page"))")
     }
 
     private func pager(_ listing: RecordListing) -> HTML {
@@ -98,14 +101,22 @@ extension DatasetPages {
         switch listing.found.ending {
         case .last:
             if listing.found.records.isEmpty, listing.choice.isFirstPage { return "" }
-            content = "<p>\(words.ends)</p>"
+            content = "<p>\(words.say("End of the table."))</p>"
         case .more(let next):
-            content = "<p>\(words.goesOn)</p> \(link(to: next, " class=\"button\"", "\(words.nextPage)"))"
+            content =
+                """
+                <p>\(words.say("The table continues."))</p> \
+                \(link(to: next, " class=\"button\"", "\(words.say("Next page"))"))
+                """
         case .stopped(let next):
             style += " notice"
-            content = "<p>\(words.searchStopped)</p> \(link(to: next, " class=\"button\"", "\(words.searchOn)"))"
+            content =
+                """
+                <p>\(words.searchStopped)</p> \
+                \(link(to: next, " class=\"button\"", "\(words.say("Continue the search"))"))
+                """
         }
-        return "<nav class=\"\(style)\" aria-label=\"\(words.pages)\">\(content) \(first)</nav>"
+        return "<nav class=\"\(style)\" aria-label=\"\(words.say("Pages of the table"))\">\(content) \(first)</nav>"
     }
 }
 

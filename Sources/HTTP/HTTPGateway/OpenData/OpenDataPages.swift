@@ -29,8 +29,11 @@ package struct OpenDataPages: Sendable {
         let found = catalogue.matching(query)
         let empty: HTML =
             catalogue.datasets.isEmpty
-            ? "<p>\(words.noneYet)</p>"
-            : "<p>\(words.noneFound) \u{201C}\(isolated: query)\u{201D}. <a href=\"\(root(language))/\">\(words.showAll)</a></p>"
+            ? "<p>\(words.say("There is no open dataset yet."))</p>"
+            : """
+            <p>\(words.say("No dataset matches")) \u{201C}\(isolated: query)\u{201D}. <a href=\"\(root(language))/\">\
+            \(words.say("Show all"))</a></p>
+            """
         return page(
             title: site.name(in: language), path: "/",
             query: query.isEmpty ? "" : "?q=" + query.percentEncoded, isIndexed: query.isEmpty, in: language,
@@ -38,7 +41,7 @@ package struct OpenDataPages: Sendable {
             <h1>\(site.name(in: language))</h1>
             <p class="lead">\(site.description(in: language))</p>
             \(reportLinks(publication, in: language))\(search(query, in: language))
-            <h2>\(words.datasets) <small>(\(Readable.number(UInt64(found.count), in: language)))</small></h2>
+            <h2>\(words.say("Datasets")) <small>(\(Readable.number(UInt64(found.count), in: language)))</small></h2>
             \(found.isEmpty ? empty : groups(found, in: language))
             """)
     }
@@ -50,9 +53,9 @@ package struct OpenDataPages: Sendable {
         return page(
             title: publisher.name, path: "/agencies/\(publisher.code)", trail: [], in: language,
             """
-            <p class="kind">\(words.agency)</p>
+            <p class="kind">\(words.say("Agency"))</p>
             <h1>\(isolated: publisher.name)</h1>
-            <h2>\(words.datasets) <small>(\(words.number(UInt64(datasets.count))))</small></h2>
+            <h2>\(words.say("Datasets")) <small>(\(words.number(UInt64(datasets.count))))</small></h2>
             \(items(datasets, in: language))
             """)
     }
@@ -61,10 +64,10 @@ package struct OpenDataPages: Sendable {
         let words = Words.of(language)
         return """
             <form role="search" action="\(root(language))/" method="get">
-            <label for="q">\(words.search)</label>
+            <label for="q">\(words.say("Search datasets"))</label>
             <div><input type="search" id="q" name="q" value="\(query)" maxlength="200" aria-describedby="hint">
-            <button>\(words.searchButton)</button></div>
-            <p id="hint" class="soft">\(words.searchHint)</p>
+            <button>\(words.say("Search"))</button></div>
+            <p id="hint" class="soft">\(words.say("With or without tone marks."))</p>
             </form>
             """
     }
@@ -75,7 +78,7 @@ package struct OpenDataPages: Sendable {
             let own = datasets.filter { $0.publisher == publisher }
             let address = "\(root(language))/agencies/\(publisher.code)"
             return """
-                <section class="agency"><h3><span class="kind">\(words.agency)</span>
+                <section class="agency"><h3><span class="kind">\(words.say("Agency"))</span>
                 <a href="\(address)">\(isolated: publisher.name)</a> <small>\(words.datasets(own.count))</small></h3>
                 \(items(own, in: language))</section>
 
@@ -87,11 +90,11 @@ package struct OpenDataPages: Sendable {
     private func items(_ datasets: [PublishedDataset], in language: Language) -> HTML {
         let words = Words.of(language)
         let items: [HTML] = datasets.map { dataset in
-            var facts: [HTML] = dataset.pause?.hasBegun == true ? ["\(words.paused)"] : []
+            var facts: [HTML] = dataset.pause?.hasBegun == true ? ["\(words.say("Paused"))"] : []
             if let figures = dataset.figures {
-                facts.append("\(words.records): \(Readable.number(figures.records, in: language))")
+                facts.append("\(words.say("Records")): \(Readable.number(figures.records, in: language))")
                 if let time = figures.changedAt {
-                    facts.append("\(words.changed): \(Readable.time(time, in: language))")
+                    facts.append("\(words.say("Last change")): \(Readable.time(time, in: language))")
                 }
             }
             let about: HTML = dataset.description(in: language).map { "<p>\(isolated: $0.firstSentence)</p>" } ?? ""
@@ -106,18 +109,22 @@ package struct OpenDataPages: Sendable {
     /// What somebody sees at an address where there is nothing, or no longer.
     package func notFound(in language: Language) -> HTML {
         let words = Words.of(language)
-        return message(words.notFound, words.notFoundText, in: language)
+        return message(
+            words.say("Page not found"), words.say("The address is wrong, or the data is no longer public."),
+            in: language)
     }
 
     /// What everybody sees while the cluster cannot be asked.
     package func unavailable(in language: Language) -> HTML {
         let words = Words.of(language)
-        return message(words.unavailable, words.unavailableText, in: language)
+        return message(
+            words.say("The data cannot be read at the moment"), words.say("Please try again in some minutes."),
+            in: language)
     }
 
     /// A page that says why there is no other. `way`: the link that leads on, if not to the home page.
     func message(_ title: String, _ text: String, way: HTML? = nil, in language: Language) -> HTML {
-        let home: HTML = "<a href=\"\(root(language))/\">\(Words.of(language).home)</a>"
+        let home: HTML = "<a href=\"\(root(language))/\">\(Words.of(language).say("Home"))</a>"
         return page(
             title: title, path: "/", isIndexed: false, in: language,
             "<h1>\(title)</h1><p>\(text)</p><p>\(way ?? home)</p>")
@@ -126,10 +133,10 @@ package struct OpenDataPages: Sendable {
     /// The links from the home page down to a page. `trail`: those between them, with paths as in `page`.
     private func breadcrumb(_ trail: [(title: String, path: String)], in language: Language) -> HTML {
         let words = Words.of(language)
-        let links: [HTML] = ([(title: words.home, path: "/")] + trail).map {
+        let links: [HTML] = ([(title: words.say("Home"), path: "/")] + trail).map {
             "<li><a href=\"\(root(language))\($0.path)\">\(isolated: $0.title)</a></li>"
         }
-        return "<nav class=\"trail\" aria-label=\"\(words.trail)\"><ol>\(links)</ol></nav>\n"
+        return "<nav class=\"trail\" aria-label=\"\(words.say("Breadcrumb"))\"><ol>\(links)</ol></nav>\n"
     }
 
     /// The frame that all pages share.
@@ -161,14 +168,14 @@ package struct OpenDataPages: Sendable {
             <link rel="alternate" type="application/ld+json" href="\(base.text)/catalog.jsonld">
             </head>
             \(body)
-            <a class="skip" href="#main">\(words.skip)</a>
+            <a class="skip" href="#main">\(words.say("Skip to the main content"))</a>
             <header><a class="home" href="\(root(language))/">\(name)</a>
             <a href="\(root(other))\(path)\(query)" hreflang="\(other.rawValue)" lang="\(other.rawValue)">\(words.otherLanguage)</a></header>
             <main id="main">
             \(above)\(content)
             </main>
             <footer><p>\(isolated: site.publisher)</p>
-            <p>\(words.machines): <a href="\(base.text)/catalog.jsonld">JSON-LD</a>, \
+            <p>\(words.say("Catalogue for programs")): <a href="\(base.text)/catalog.jsonld">JSON-LD</a>, \
             <a href="\(base.text)/catalog.ttl">Turtle</a>, \
             <a href="\(base.text)/v1/datasets/">JSON</a>, \
             <a href="\(base.text)/v1/openapi.json">OpenAPI</a></p></footer>

@@ -37,7 +37,10 @@ extension WebService {
             switch error.status {
             case .serviceUnavailable: response = Self.page(pages.unavailable(in: language), status: error.status)
             case .tooManyRequests:
-                response = Self.page(pages.message(words.busy, words.busyText, in: language), status: error.status)
+                response = Self.page(
+                    pages.message(
+                        words.say("Too many searches at the moment"),
+                        words.say("Please reload the page in a few seconds."), in: language), status: error.status)
             // The dataset was closed or deleted after the copy was taken.
             case .forbidden, .notFound: response = Self.page(pages.notFound(in: language), status: .notFound)
             default: throw error

@@ -93,7 +93,7 @@ extension OpenDataPages {
             """
             \(report.content(in: localization))
             <ul class="downloads screen"><li><a class="button" href="\(root(language))\(address.path).xlsx">Excel</a>
-            \(words.excelHint)</li></ul>
+            \(words.say("opens in Excel and LibreOffice"))</li></ul>
             \(address.month == nil ? "" : months)
             """)
     }

@@ -4,10 +4,6 @@ import Records
 
 /// What the pages say about words, conditions, counts and orders.
 extension Words {
-    var searchFor: String { say("Search for") }
-    var allTexts: String { say("All text columns") }
-    var mainTexts: String { say("The main text columns") }
-    var beginningOf: String { say("The beginning of") }
     var wordsHint: String {
         say("Finds whole words in any order, with or without tone marks: “nguyen an” finds “Nguyễn Văn An”.")
     }
@@ -15,13 +11,7 @@ extension Words {
         let list: String = titles.joined(separator: ", ")
         return say("It looks in: \(list). For another column, add a condition.")
     }
-    var foundByWords: String { say("No value begins with that text. These records have its words.") }
 
-    var addCondition: String { say("Add a condition on a column") }
-    var comparedColumn: String { say("In the column") }
-    var comparison: String { say("Comparison") }
-    var comparedValue: String { say("With the value") }
-    var applyCondition: String { say("Filter the table") }
     var valueHint: String {
         say("Type a value as the table shows it, and a code without its name. Separate several values by semicolons.")
     }
@@ -77,11 +67,8 @@ extension Words {
         return TypedValue.shown(text, of: field, in: language)
     }
 
-    var countBy: String { say("Count by column") }
     var tooManyValues: String {
         let most: String = number(UInt64(Limits.valueGroups))
         return say("This column has over \(most) values, or very long ones. Select fewer records to count them.")
     }
-    var unsorted: String { say("This table cannot be sorted by that column") }
-    var unsortedText: String { say("It is too large for that. Download the records, and sort them in a spreadsheet.") }
 }

@@ -11,48 +11,7 @@ package struct Words: Sendable {
     package func say(_ message: Message) -> String { message.webText(in: language) }
     package func number(_ number: UInt64) -> String { Readable.number(number, in: language) }
 
-    var skip: String { say("Skip to the main content") }
-    var home: String { say("Home") }
-    var search: String { say("Search datasets") }
-    var searchHint: String { say("With or without tone marks.") }
-    var searchButton: String { say("Search") }
-    var datasets: String { say("Datasets") }
-    var noneFound: String { say("No dataset matches") }
-    var showAll: String { say("Show all") }
-    var noneYet: String { say("There is no open dataset yet.") }
-    var publisher: String { say("Publisher") }
-    var records: String { say("Records") }
-    var changed: String { say("Last change") }
-    var licence: String { say("Licence") }
-    var noLicence: String { say("The publisher has not stated a licence.") }
-    var frequency: String { say("Updated") }
-    var contact: String { say("Contact") }
-    var keywords: String { say("Keywords") }
-    var download: String { say("Download") }
-    var downloadHint: String { say("The whole dataset, always as it is now.") }
-    var excelHint: String { say("opens in Excel and LibreOffice") }
-    var csvHint: String { say("for programs that process data") }
-    var jsonHint: String { say("a record a line") }
-    var commandHint: String { say("Or from a command line:") }
-    var fields: String { say("Fields") }
-    var field: String { say("Field") }
-    var meaning: String { say("Meaning") }
-    var kind: String { say("Type") }
-    var codeList: String { say("codes of") }
-    var key: String { say("the record's key") }
-    var firstRecords: String { say("First records") }
-    var notFound: String { say("Page not found") }
-    var notFoundText: String { say("The address is wrong, or the data is no longer public.") }
-    var unavailable: String { say("The data cannot be read at the moment") }
-    var unavailableText: String { say("Please try again in some minutes.") }
     var otherLanguage: String { language.other.ownName }
-    var machines: String { say("Catalogue for programs") }
-    var yes: String { say("yes") }
-    var no: String { say("no") }
-    var noRecords: String { say("There are no records yet.") }
-    var agency: String { say("Agency") }
-    var dataset: String { say("Dataset") }
-    var trail: String { say("Breadcrumb") }
 
     func datasets(_ count: Int) -> String {
         let total: String = number(UInt64(count))
@@ -125,7 +84,7 @@ package enum Readable {
     package static func value(_ value: Value?, in language: Language) -> String {
         switch value {
         case nil, .null?, .withheld?, .masked?: return ""
-        case let .bool(value)?: return value ? Words.of(language).yes : Words.of(language).no
+        case let .bool(value)?: return value ? Words.of(language).say("yes") : Words.of(language).say("no")
         case let .date(date)?: return self.date(date, in: language)
         case let .timestamp(time)?: return self.time(time, in: language)
         case let .list(elements)?: return elements.joined(separator: ", ")

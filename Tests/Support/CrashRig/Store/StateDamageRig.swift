@@ -34,7 +34,7 @@ package struct StateDamageRig: Sendable {
         var figures = Figures()
         do {
             let history = try StoreHistory(seed: seed, count: 200, hasIndexes: hasIndexes)
-            let sound = TemporaryFolder()
+            let sound = TemporaryFolder.forRig()
             let truth = try make(history, in: sound.path)
             var random = SeededRandom(seed: seed)
             for _ in 0..<count { try judge(one: sound.path, truth, run, &figures, &random) }
@@ -55,7 +55,7 @@ package struct StateDamageRig: Sendable {
     }
 
     private func judge(one sound: String, _ truth: [String], _ run: ([String]) -> Int32?, _ figures: inout Figures, _ random: inout SeededRandom) throws {
-        let image = TemporaryFolder()
+        let image = TemporaryFolder.forRig()
         try Self.copy(sound, to: image.path)
         let files = ["state/current", "state/summary", "state/g-1/checkpoint"] + [String](repeating: "state/g-1/data.mdb", count: 12)
         let name = files[Int(random.next() % UInt64(files.count))], path = image.path + "/" + name

@@ -12,7 +12,7 @@ final class StoreHistory {
     private(set) var entries: [LogEntry] = []
     /// The digest of everything in the store after the entry of this index.
     private(set) var digests: [UInt64: UInt32] = [:]
-    private let folder = TemporaryFolder()
+    private let folder = TemporaryFolder.forRig()
     let store: StateStore
     /// Milliseconds from one entry to the next.
     private let step: Int
@@ -86,7 +86,7 @@ final class StoreHistory {
 
     /// A snapshot of a store to which the entries through this index were applied: header and chunks.
     func snapshot(through index: Int) throws -> (SnapshotHeader, [[UInt8]]) {
-        let folder = TemporaryFolder()
+        let folder = TemporaryFolder.forRig()
         let store = try StateStore(directory: folder.path + "/state", cluster: Self.cluster, options: Self.options, disk: RecordingDisk.unrecorded(folder.path))
         _ = try store.apply(Array(entries[..<index]))
         let source = try store.exportSnapshot()

@@ -6,7 +6,7 @@ import Store
 final class StoreLife {
     let history: StoreHistory
     let disk: RecordingDisk
-    private let folder = TemporaryFolder()
+    private let folder = TemporaryFolder.forRig()
     private let snapshot: (header: SnapshotHeader, chunks: [[UInt8]])
     private var random: SeededRandom
     /// The checkpoint that must be there.

@@ -73,7 +73,7 @@ package struct StoreRig: Sendable {
             figures.violations.append("\(name): the old generation has outlived a finished rewrite")
         }
         do {
-            let folder = TemporaryFolder()
+            let folder = TemporaryFolder.forRig()
             try folder.fill(from: shadow)
             let disk = RecordingDisk(root: folder.path, shadow: shadow)
             let before = shadow.calls
@@ -106,7 +106,7 @@ package struct StoreRig: Sendable {
     /// What was checkpointed last is all there.
     private func expectEnd(_ shadow: SimulatedDisk, _ life: StoreLife, _ name: String, _ figures: inout Figures) throws {
         figures.images += 1
-        let folder = TemporaryFolder()
+        let folder = TemporaryFolder.forRig()
         try folder.fill(from: shadow)
         let store = try life.open(RecordingDisk(root: folder.path, shadow: shadow))
         let end = UInt64(life.history.entries.count)
@@ -125,7 +125,7 @@ package struct StoreRig: Sendable {
             let fault: SimulatedDisk.Fault = random.next() % 3 == 0 ? .fail(EIO) : .kill
             shadow.plan(fault, atCall: shadow.calls + number)
             do {
-                let folder = TemporaryFolder()
+                let folder = TemporaryFolder.forRig()
                 try folder.fill(from: shadow)
                 let disk = RecordingDisk(root: folder.path, shadow: shadow)
                 let store = try life.open(disk)
