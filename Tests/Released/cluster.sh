@@ -1,8 +1,10 @@
 # What the scripts here have in common: nodes on the ports of this process's own network namespace, and commands whose
-# answers are kept. Sourced with $scratch set; nodes and commands run in the current folder.
+# answers are kept. Sourced with $here and $scratch set; nodes and commands run in the current folder.
 # shellcheck shell=bash
 : "${scratch:?}"
 export KHO_CONTEXT_FILE=contexts.toml NO_COLOR=1 LC_ALL=C.UTF-8
+# For `python3 -m kho_copy`.
+export PYTHONPATH=${KHO_TESTED_PYTHON:-${here:?}/../../Sources/Clients/Python} PYTHONDONTWRITEBYTECODE=1
 declare -A nodes=()
 commands_running=()
 
@@ -45,6 +47,16 @@ destroy() {
     kill -KILL "${pids[@]}"
     wait "${pids[@]}" 2>/dev/null || true
     for name; do unset "nodes[$name]"; done
+}
+
+# stop NAME…: in order, one after the other.
+stop() {
+    local name
+    for name; do
+        kill "${nodes[$name]}"
+        wait "${nodes[$name]}" || failed "$name ended with $?"
+        unset "nodes[$name]"
+    done
 }
 
 # Repeats a command for at most half a minute, until it succeeds.
