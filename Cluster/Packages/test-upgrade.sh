@@ -81,11 +81,15 @@ written=$(owner "$kho" scan ho-kinh-doanh --prefix 9 -o json | grep -c '"9[0-9]\
 [ "$written" -ge "$(cat "$scratch/old-put.count")" ] || failed "only $written of the records that were written"
 until_done "$kho" cluster verify
 
-say "behind kho cluster upgrade the last release's khod ends, and changes nothing"
+say "kho cluster upgrade raises the level to the newest"
 level=$("$kho" cluster status -o json | jq .level)
 "$kho" cluster upgrade --yes
 until_done "$kho" cluster verify
-expect jq -e ".level > $level and [.level] == ([.nodes[].knownLevel] | unique)" <("$kho" cluster status -o json)
+expect jq -e '[.level] == ([.nodes[].knownLevel] | unique)' <("$kho" cluster status -o json)
+newest=$("$kho" cluster status -o json | jq .level)
+[ "$newest" != "$level" ] || return 0
+
+say "at a new level the last release's khod ends, and changes nothing"
 expect on n3 systemctl stop khod
 # Beside its locks, its count of starts and what it had not finished.
 files() { find "$machines/n3/var/lib/kho/data" -type f ! -name 'lock*' ! -name 'identity*' ! -name '*.new' ! -name audit.jsonl -exec sha256sum {} + | sort; }

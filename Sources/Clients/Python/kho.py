@@ -41,7 +41,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final, Literal, NoReturn, TypeVar
 
-__version__ = "0.5.0"
+__version__ = "0.6.0"
 
 __all__ = [
     "Action",
