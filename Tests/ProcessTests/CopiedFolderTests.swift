@@ -18,7 +18,7 @@ import Testing
 
     /// Makes the user's repository, and a copy with other ports as the other user's. Neither runs.
     private func copy() throws {
-        _ = try user.paste(from: user.expect(user.start()))
+        try user.startWithWorkbook()
         try user.expect(user.run("stop", user.path))
         try user.expect(ChildProcess.run("/bin/cp", ["-a", user.path, other.path]))
         for file in ["n1", "q1", "http"].map({ "\(other.path)/\($0).toml" }) {

@@ -38,7 +38,7 @@ import Testing
     }
 
     @Test func aRecoveryNamesTheAuditFilesThatItLeavesBehind() throws {
-        _ = try user.paste(from: user.expect(user.start()))
+        try user.startWithWorkbook()
         let steward: String = user.home.path + "/steward.yaml", data: String = user.path + "/q1/data"
         try Files.write("{kind: principal, agency: my-agency, code: owner, steward: true}", to: steward)
         try user.expect(user.run("apply", "-f", steward))
@@ -66,7 +66,7 @@ import Testing
         try #require(mount("tmpfs", disk, "tmpfs", 0, "size=400m") == 0)
         defer { withExtendedLifetime(user) { _ = umount2(disk, Int32(MNT_DETACH)) } }
         user.path = disk + "/data"
-        _ = try user.paste(from: user.expect(user.start()))
+        try user.startWithWorkbook()
         let fill: String = #"cat /dev/zero >> "$0.other" || true"#
         func warnings() throws -> String {
             let year = String(CalendarDate(day: LocalDay(at: WallClock.now()).rawValue).text.prefix(4))

@@ -41,11 +41,12 @@ import Testing
         let user = try StartedFolder()
         expect(try user.run("stop", user.path), 0, "nothing runs")
         let first = try user.expect(user.start())
-        expect(first, 0, "survives no lost disk")
-        #expect(try user.paste(from: first).contains("Hoa Sen"))
-        #expect(!first.output.contains("--context admin"))
+        expect(first, 0, "if this disk is lost")
+        #expect(try user.paste(from: first).contains("Lê Văn An"))
+        #expect(first.output.matches(of: /--context (\S+)/).map(\.1) == ["reader"])
         #expect(mode(user.path) == 0o700)
-        let keys = ["backup.key"] + ["ca", "n1", "q1", "http", "admin", "owner"].map { "certificates/\($0).key" }
+        let names: [String] = ["ca", "n1", "q1", "http", "admin", "owner", ExampleSharing.certificate]
+        let keys = ["backup.key"] + names.map { "certificates/\($0).key" }
         #expect(keys.filter { mode("\(user.path)/\($0)") != 0o600 } == [])
 
         expect(try user.start(), 75, "KHO-8105", "kho stop '")
@@ -66,8 +67,9 @@ import Testing
         FileAccess.removeTree(other + "/q1")
         let second = try user.start()
         expect(second, 0, "certificates renewed", "admin, n1, owner")
-        #expect(!second.errors.contains("lost disk"))
-        #expect(try user.expect(user.run("get", "example", "0001", "--context", "owner")).output.contains("Hoa Sen"))
+        #expect(!second.errors.contains("disk is lost"))
+        #expect(try user.expect(user.run("get", "shops", "1")).output.contains("Lê Văn An"))
+        #expect(try user.expect(user.run("get", "shops", "1", "--context", "reader")).output.contains("An Khang"))
         try user.expect(user.run("stop", other))
 
         FileAccess.removeTree(other + "/n1/data")
@@ -78,6 +80,45 @@ import Testing
         FileAccess.removeTree(other + "/archive")
         expect(try user.start(), 65, "KHO-8114", "kho node restore BACKUP")
         #expect(user.children == [])
+    }
+
+    @Test func theExampleIsATemplateAndCanBeRemovedForGood() throws {
+        let user = try StartedFolder(), programs: String = try BuiltPrograms.folder
+        try user.expect(user.start())
+        let lines: [Substring] = try Files.text(user.path + "/shops.yaml").split(separator: "\n")
+        let commands: [String] = lines.filter { $0.hasPrefix("#   ") }.map { String($0.dropFirst(4)) }
+        func shell(_ script: some Collection<String>) throws -> CommandResult {
+            let words: [String] = [
+                "-C", user.path, "PATH=\(programs):/bin", "sh", "-ec", script.joined(separator: "\n"),
+            ]
+            defer { UntranslatedSentences(in: user.home.path).check() }
+            return try user.expect(ChildProcess.run("/usr/bin/env", words, environment: user.environment))
+        }
+        _ = try shell(commands.prefix(2))
+        expect(try user.run("put", "books", "1", "name=N", "owner=Chi"), 0, "using context owner")
+        #expect(try user.expect(user.run("scan", "books", "-o", "csv", "--context", "reader")).output.contains("N,"))
+        #expect(try !user.run("get", "books", "1", "--context", "reader").output.contains("Chi"))
+        expect(try user.run("get", "books", "1", "--context", "admin"), 1, "only a consumer's")
+        expect(try user.run("dataset", "check", "books"), 0, "using context owner")
+
+        // Outside the folder, and with the authority of the current context.
+        let issue: [String] = ["cd", commands[2] + " --name p"]
+        _ = try shell(issue)
+        #expect(Files.exists(user.path + "/certificates/p.key"))
+        let saved = try ContextFile.load(user.home.path + "/.config/kho/contexts.toml")
+        #expect(saved["portal"]?.reach.endpoints == saved["owner"]?.reach.endpoints)
+        #expect(saved["portal"]?.reach.certificate == user.path + "/certificates/p.crt")
+        #expect(saved["portal"]?.reach.adminEndpoints == nil)
+        let words: [String] = ["--role", "consumer", "--agency", "a", "--system", "s", "--save-context", "owner"]
+        let taken = try ChildProcess.run(programs + "/kho", ["cert", "client"] + words, environment: user.environment)
+        expect(taken, 64, "already exists")
+        #expect(!Files.exists(user.path + "/certificates/a-s.crt"))
+
+        _ = try shell(["kho agreement revoke books-for-reader"] + commands.dropFirst(3))
+        try user.expect(user.run("stop", user.path))
+        #expect(try user.paste(from: user.expect(user.start())).contains("Hoa Sen"))
+        let left: String = try shell(["kho context list", "kho dataset list", "kho agency list"]).output
+        #expect(!left.contains(/reader|shops|other-agency +other/), "\(left)")
     }
 
     /// Replaces certificates by ones that expired a moment ago.
@@ -110,20 +151,21 @@ import Testing
     @Test func thePrintedCommandsWorkWhateverTheContextsAre() throws {
         let user = try StartedFolder(), contexts = user.home.path + "/.config/kho/contexts.toml"
         try user.expect(user.run("context", "add", "admin", "--admin-endpoints", "127.0.0.1:\(HeldPort().number)"))
+        try user.expect(user.run("context", "add", "reader-2"))
         let foreign = try ContextFile.load(contexts)["admin"]
         let first = try user.start()
         expect(first, 0, "admin-2 and owner-2")
-        #expect(try user.paste(from: first).contains("Hoa Sen"))
+        #expect(try user.paste(from: first).contains("Lê Văn An"))
         let saved = try ContextFile.load(contexts)
         #expect(saved["admin"] == foreign && saved.current == "admin")
-        #expect(saved.contexts.map(\.name) == ["admin", "admin-2", "owner-2"])
+        #expect(saved.contexts.map(\.name) == ["admin", "reader-2", "admin-2", "owner-2", "reader"])
         try user.expect(user.run("stop", user.path))
 
         try Files.write("another program's file", to: contexts)
         user.environment["KHO_ENDPOINTS"] = "127.0.0.1:\(HeldPort().number)"
         let second = try user.start()
         expect(second, 0, "the contexts are saved in")
-        #expect(try user.paste(from: second).contains("Hoa Sen"))
+        #expect(try user.paste(from: second).contains("Lê Văn An"))
         #expect(try Files.text(contexts) == "another program's file")
     }
 
@@ -195,9 +237,9 @@ import Testing
                 start.destroy()
                 if draw(2) == 0 { try await until("no child is left") { user.children.isEmpty && user.arePortsFree } }
             }
-            #expect(try user.paste(from: user.expect(user.start())).contains("Hoa Sen"))
+            #expect(try user.paste(from: user.expect(user.start())).contains("Lê Văn An"))
             let contexts = try ContextFile.load(user.home.path + "/.config/kho/contexts.toml")
-            #expect(contexts.contexts.map(\.name) == ["admin", "owner"])
+            #expect(contexts.contexts.map(\.name) == ["admin", "owner", "reader"])
         }
     }
 

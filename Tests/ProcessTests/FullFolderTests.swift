@@ -20,7 +20,7 @@ import Testing
             try? other.write([UInt8](repeating: 0, count: 8 << 20), at: try other.size())
             return try command()
         }
-        _ = try user.paste(from: user.expect(user.start()))
+        try user.startWithWorkbook()
         try user.expect(onTheFullDisk(user.run("stop", user.path)))
         try user.expect(onTheFullDisk(user.start()))
         try user.expect(onTheFullDisk(user.run("count", "example", "--context", "owner")))

@@ -97,6 +97,15 @@ final class StartedFolder {
         return try expect(ChildProcess.run("/bin/sh", ["-ec", script], environment: environment)).output
     }
 
+    /// Starts, and imports the folder's workbook as the dataset `example`, as the releases have documented it.
+    func startWithWorkbook() throws {
+        try expect(start())
+        let (list, schema): (String, String) = (path + "/example.xlsx", home.path + "/example.yaml")
+        try Files.write(expect(run("dataset", "infer", list)).output, to: schema)
+        try expect(run("apply", "-f", schema))
+        try expect(run("import", "example", "-f", list, "--context", "owner"))
+    }
+
     /// The processes whose command lines name a file of the folder.
     var children: [pid_t] {
         Files.names(in: "/proc").compactMap { pid_t($0) }.filter {

@@ -24,7 +24,7 @@ import Testing
     }
 
     private func agreements() throws -> [Substring] {
-        Array(try user.expect(user.run("agreement", "list")).output.split(separator: "\n").dropFirst())
+        try user.expect(user.run("agreement", "list")).output.split(separator: "\n").filter { $0.contains("tro-cap") }
     }
 
     @Test func linksLeadToARequestALaterStartKeepsTheDecisionAndOwnDataIsRefused() throws {
@@ -46,5 +46,13 @@ import Testing
         let refused: CommandResult = try start()
         #expect(refused.status == 1 && refused.errors.contains("your dataset rieng"), "\(refused.errors)")
         #expect(user.children.isEmpty)
+    }
+
+    @Test func theExampleIsTheUsersOnceItHasARecord() throws {
+        try user.expect(user.run("start", user.path, "--port", "\(user.port)", "--host", "127.0.0.2", "--background"))
+        try user.expect(user.run("put", "shops", "1", "owner=An"))
+        try user.expect(user.run("stop", user.path))
+        let refused: CommandResult = try start()
+        #expect(refused.status == 1 && refused.errors.contains("your dataset shops"), "\(refused.errors)")
     }
 }

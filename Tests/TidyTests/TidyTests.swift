@@ -74,6 +74,15 @@ import Testing
         }
     }
 
+    /// No package has the manual, so a message names a command or says the step.
+    @Test func noMessageNamesAPageOfTheCheckout() throws {
+        for file in try package.swiftFiles(below: "Sources") {
+            for line in file.places(of: Array(".md".utf8)).map(file.line(at:)) where !line.isComment {
+                #expect(!line.text.contains(/\.md\b/), "\(file.path):\(line.number): \(line.text)")
+            }
+        }
+    }
+
     @Test func filesHoldOneIdea() throws {
         for file in try package.swiftFiles(below: "Sources") {
             #expect(file.lineCount <= 400, "\(file.path) has \(file.lineCount) lines: is it one idea?")

@@ -16,7 +16,7 @@ package struct ArchivePlace {
             (self.folder, self.key) = (folder, key)
             return
         }
-        guard let started = Self.startFolder(of: try settings()) else {
+        guard let started = StartFolder.current(try settings()) else {
             throw .usage("name the archive's directory, and its key with --key")
         }
         let node: NodeConfiguration = try StartLayout(started).storage
@@ -32,18 +32,7 @@ package struct ArchivePlace {
     package static func nodeRequiringEncryption(of file: String?, settings: Settings?) -> NodeConfiguration? {
         let path: String = file.map { Paths.absolute($0) } ?? ""
         let above: [StartFolder] = path.ranges(of: "/").dropFirst().map { StartFolder(String(path[..<$0.lowerBound])) }
-        return (above.filter { (try? $0.stage()) != nil } + [settings.flatMap(startFolder)].compactMap(\.self))
+        return (above.filter { (try? $0.stage()) != nil } + [settings.flatMap(StartFolder.current)].compactMap(\.self))
             .compactMap { try? NodeConfiguration.load($0.file("n1.toml")) }.first { $0.encryption == .required }
-    }
-
-    /// Without any certificate, it is the folder that `kho start` would use.
-    private static func startFolder(of settings: Settings) -> StartFolder? {
-        var path: String = StartFolder.defaultPath
-        if let certificate = settings.certificate.map({ Paths.absolute($0.value) }) {
-            guard let end = certificate.ranges(of: "/certificates/").last?.lowerBound else { return nil }
-            path = String(certificate[..<end])
-        }
-        let folder: StartFolder = .init(path)
-        return (try? folder.stage()) == nil ? nil : folder
     }
 }

@@ -34,6 +34,7 @@ package struct FirstFiles {
         try folder.write(String(decoding: BackupKey().text, as: UTF8.self), to: "backup.key")
         for file in nodeFiles(in: folder) { try folder.write(file.text + file.archive, to: file.name) }
         try folder.write(pages, to: "http.toml")
+        try folder.write(ExampleSharing.text, to: ExampleSharing.fileName)
         try folder.write(try ExampleWorkbook.bytes(), to: ExampleWorkbook.fileName)
     }
 

@@ -32,6 +32,7 @@ struct StartCertificates {
             ("n1", "node", "-", "n1"), ("q1", "node", "-", "q1"),
             ("admin", "administrator", Self.operators, "admin"), ("http", "gateway", Self.operators, "http"),
             ("owner", "consumer", FirstAgency.code, FirstAgency.system),
+            (ExampleSharing.certificate, "consumer", ExampleSharing.agency, ExampleSharing.system),
         ]
         for name in ["ca", Self.https] + identities.map(\.file) {
             unlink(folder.key(name))

@@ -32,8 +32,32 @@ package struct StartFolder: Sendable {
 
     init(_ given: String) { path = SymbolicLinks.resolved(given) ?? Paths.absolute(given) }
 
+    /// The folder that holds the certificate of these settings. Without any, it is the one that `kho start` would use.
+    package static func current(_ settings: Settings) -> StartFolder? {
+        guard let certificate = settings.certificate else { return started(at: defaultPath) }
+        return holding(certificate.value)
+    }
+
+    /// The folder among whose certificates this file is.
+    package static func holding(_ file: String) -> StartFolder? {
+        let path: String = Paths.absolute(file)
+        return path.ranges(of: "/certificates/").last.flatMap { started(at: String(path[..<$0.lowerBound])) }
+    }
+
+    private static func started(at path: String) -> StartFolder? {
+        let folder: StartFolder = .init(path)
+        return (try? folder.stage()) == nil ? nil : folder
+    }
+
+    /// The addresses of its nodes, as a context has them.
+    package func addresses() throws(CommandError) -> Reach {
+        let layout: StartLayout = try StartLayout(self)
+        return Reach(endpoints: layout.client.map { [$0.description] }, adminEndpoints: layout.admin.map(\.description))
+    }
+
     func file(_ name: String) -> String { "\(path)/\(name)" }
-    var certificates: CertificateFolder { CertificateFolder(file("certificates")) }
+    /// The authority and the certificates that it has issued.
+    package var certificates: CertificateFolder { CertificateFolder(file("certificates")) }
 
     /// Whether both are one directory, which may be mounted at two paths.
     func isSame(as other: StartFolder) -> Bool {

@@ -73,7 +73,7 @@ struct StartLayout: Sendable {
             "the data of \(storage.name) is missing from \(storage.data), and no new cluster is formed in its place",
             details: [
                 "if it was moved or its disk is not mounted, put it back; for an empty cluster, use a new directory",
-                "\(query.data) may still have all records: docs/start.md says how to recover them",
+                "\(query.data) may still have all records: kho node recover --help says how to recover them",
             ],
             remedy: "kho node restore \(shell: source) --key \(shell: key) --config \(shell: config)",
             status: .badData)

@@ -44,7 +44,7 @@ final class StartRun {
             let clusterID = try await start()
             CopyCheck(layout).settle()
             let links: [Message] = try await start(trial)
-            try announce(try StartContexts(saving: layout, clusterID: clusterID), links: links)
+            try await announce(clusterID, links: links)
             let isLate = try await tellOfLogTime()
             try detach(.success)
             if isLate { try await awaitLogTime() }
@@ -185,16 +185,26 @@ final class StartRun {
 
     // MARK: What it says
 
-    private func announce(_ contexts: StartContexts, links: [Message]) throws(CommandError) {
+    /// Saves the contexts, and says that the repository is ready.
+    private func announce(_ clusterID: String, links: [Message]) async throws {
+        let example: ExampleSharing.State = try await supervisor.watching { [layout, cluster] in
+            (try? await ExampleSharing(layout: layout).state(cluster.storage)) ?? .absent
+        }
+        let contexts = try StartContexts(saving: layout, clusterID: clusterID, hasReader: example != .absent)
         let kho = Message("\(shell: InstalledPrograms.command)"), name = ExampleWorkbook.code
         let (list, schema) = (folder.file(ExampleWorkbook.fileName), folder.file(name + ".yaml"))
-        var commands = contexts.preparations + ["\(kho) status\(contexts.adminOption)"]
-        if FileAccess.exists(list), links.isEmpty {
+        var commands: [Message] = ["\(kho) status\(contexts.adminOption)"]
+        var notes: [Message] = links
+        if links.isEmpty, example == .intact, let reader = contexts.reader {
+            commands = ExampleSharing.steps(contexts, reader: reader).map { "\(kho) \($0)" }
+            let (dataset, file): (String, String) = (ExampleSharing.dataset, folder.file(ExampleSharing.fileName))
+            notes = ["To add your own dataset, or to remove the examples \(dataset) and \(reader), read \(file)"]
+        } else if links.isEmpty, FileAccess.exists(list) {
             commands += [
                 "\(kho) dataset infer \(shell: list) > \(shell: schema)",
                 "\(kho) apply -f \(shell: schema)\(contexts.adminOption)",
-                "\(kho) import \(name) -f \(shell: list) --context \(contexts.owner)",
-                "\(kho) scan \(name) --context \(contexts.owner)",
+                "\(kho) import \(name) -f \(shell: list)\(contexts.ownerOption)",
+                "\(kho) scan \(name)\(contexts.ownerOption)",
             ]
         }
         let stop = Message.verbatim(Message("\(kho) stop \(shell: folder.path)").description)
@@ -203,13 +213,13 @@ final class StartRun {
             "Address for clients: \(layout.client?.description ?? "")",
         ]
         lines.append(isBackground ? "Next commands:" : "Next commands, in another terminal:")
-        lines += commands.map { Message.verbatim("  \($0)") }
-        lines += links
+        lines += (contexts.preparations + commands).map { Message.verbatim("  \($0)") }
+        lines += notes
         lines.append(isBackground ? "To stop it: \(stop)" : "To stop it, press Ctrl-C.")
         // In one write: after `| head -1` a second one would end this process, and the nodes with it.
         StandardStreams.write(lines.map { HumanText.escaped(Localization.current.text($0)) + "\n" }.joined())
         guard stage != .done else { return }
-        StandardStreams.note("one storage node survives no lost disk: take backups, or add nodes (docs/start.md)")
+        StandardStreams.note("if this disk is lost, so is the data: keep backups on another one (kho node backup)")
         try folder.record(.done)
     }
 

@@ -43,7 +43,8 @@ struct StartedCluster: Sendable {
     /// The node that answers at this address, if any.
     func node(at address: Endpoint) async -> NodeDescription? { try? await ask(address, .nodeIdentify) }
 
-    /// Forms the cluster as `kho init` does, and registers the first agency and `kho-http`. It can be repeated.
+    /// Forms the cluster as `kho init` does, and registers the first agency, `kho-http` and the example. It can be
+    /// repeated.
     func form(_ voter: IdentifiedNode, _ learner: IdentifiedNode) async throws(CommandError) {
         let formation = Formation(storage) { _ in }
         _ = try await formation.form([voter])
@@ -57,6 +58,7 @@ struct StartedCluster: Sendable {
         for (kind, object) in objects {
             _ = try await storage.call(.catalogueApply, ApplyRequest(kind: kind, object: object))
         }
+        try await ExampleSharing(layout: layout).register(storage)
     }
 
     /// Throws `Wait` until an administrator has reviewed the rights, for which the storage node must keep running.

@@ -45,10 +45,13 @@ struct StewardTrial: Sendable {
         func list(_ kind: String, _ member: String = "code") async throws(CommandError) -> [String] {
             try await administration.call(.catalogueList, ListRequest(kind: kind)).compactMap { $0[member]?.string }
         }
-        let datasets: [String] = try await list("dataset"), issuers: [String] = try await list("issuer")
+        let all: [Document] = try await administration.call(.catalogueList, ListRequest(kind: "dataset"))
+        let datasets: [String] = all.compactMap { $0["code"]?.string }, issuers: [String] = try await list("issuer")
         let invented: [String] =
             issuers.contains(LinkSignOn.issuer) ? [ExampleRegister.code, ExampleRegister.codeList] : []
-        if let own = datasets.first(where: { !invented.contains($0) }) { throw refusal(of: own) }
+        for (code, dataset) in zip(datasets, all) where !invented.contains(code) {
+            guard await ExampleSharing(layout: layout).isUnused(dataset) else { throw refusal(of: code) }
+        }
         let signOn: LinkSignOn = try signOn(), consumer = ExampleRegister.consumer
         try StartCertificates(folder.certificates).addGateway(Self.name)
         try writeConfiguration()

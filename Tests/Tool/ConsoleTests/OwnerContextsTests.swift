@@ -29,4 +29,41 @@ import Testing
         #expect(owners(current: current).chosen == nil)
         #expect(owners(current: current).others == ["owner", "owner-2"])
     }
+
+    /// The owner that stands in for the current context. `/a` and `/b` are folders of `kho start`, and `/c` is not.
+    private func standIn(for current: String, variable: String? = nil, change: (inout Reach) -> Void = { _ in })
+        -> String?
+    {
+        var file = ContextFile(path: "/none/contexts.toml")
+        file.current = current
+        for (suffix, folder) in [("", "/a"), ("-2", "/b"), ("-3", "/c")] {
+            for role in ["admin", "owner", "reader"] {
+                let files: String = folder + "/certificates/"
+                var reach = Reach(
+                    endpoints: ["127.0.0.1:7400"], certificate: "\(files)\(role).crt", key: "\(files)\(role).key",
+                    ca: files + "ca.crt")
+                if role == "owner" { change(&reach) }
+                file.contexts.append(.init(name: role + suffix, reach: reach))
+            }
+        }
+        return OwnerContexts.ofStart(
+            in: file, environment: { $0 == variable ? "admin" : nil }, isStartFolder: { $0 != "/c" })
+    }
+
+    @Test func onlyTheAdministratorOfAStartGetsItsOwner() {
+        #expect(standIn(for: "admin") == "owner")
+        #expect(standIn(for: "admin-2") == "owner-2")
+        #expect(standIn(for: "admin-3") == nil)
+        #expect(standIn(for: "reader") == nil)
+        #expect(standIn(for: "owner") == nil)
+    }
+
+    @Test(arguments: ["KHO_CONTEXT", "KHO_ENDPOINTS", "KHO_CERT", "KHO_KEY", "KHO_CA"])
+    func whatAVariableChoosesStays(_ variable: String) { #expect(standIn(for: "admin", variable: variable) == nil) }
+
+    @Test func anOwnerThatLeadsElsewhereIsNotUsed() {
+        #expect(standIn(for: "admin") { $0.certificate = "/a/certificates/other.crt" } == nil)
+        #expect(standIn(for: "admin") { $0.endpoints = ["127.0.0.1:8400"] } == nil)
+        #expect(standIn(for: "admin") { $0.ca = "/b/certificates/ca.crt" } == nil)
+    }
 }

@@ -26,12 +26,17 @@ package struct ClusterAccess: Sendable {
         return settings
     }
 
-    /// A client of the query nodes, connected: nobody there shows at once and not only at the deadline.
+    /// A client of the query nodes, connected: nobody there shows at once and not only at the deadline. It has the
+    /// context of `forRecords`.
     ///
     /// - Parameters:
     ///   - toWrite: refuses unless the query nodes answer as one cluster.
     ///   - waitsForLeader: tries again until the time is up while nodes answer that have no leader.
     package func client(toWrite: Bool = false, waitsForLeader: Bool = false) async throws(CommandError) -> KhoClient {
+        try await forRecords().connected(toWrite: toWrite, waitsForLeader: waitsForLeader)
+    }
+
+    private func connected(toWrite: Bool, waitsForLeader: Bool) async throws(CommandError) -> KhoClient {
         let settings = try settings()
         guard let endpoints = settings.endpoints else { throw settings.missing("query nodes", flag: "--endpoints", variable: "KHO_ENDPOINTS") }
         let nodes = try administration(at: [], settings)

@@ -120,32 +120,6 @@ struct CertCommand: ParsableCommand {
         }
     }
 
-    /// `kho cert client`
-    struct Client: ParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Issue the certificate of a client: NAME.crt, NAME.key.")
-
-        enum Role: String, CaseIterable, ExpressibleByArgument { case consumer, administrator, gateway }
-
-        @Option(help: "Role: a system of an agency, an administrator, or LGSP.")
-        var role: Role
-        @Option(help: ArgumentHelp("Agency code.", valueName: "code"))
-        var agency: String
-        @Option(help: ArgumentHelp("Code of the system within the agency.", valueName: "code"))
-        var system: String
-        @Option(help: ArgumentHelp("File name without extension (default: AGENCY-SYSTEM).", valueName: "name"))
-        var name: String?
-        @OptionGroup var issue: IssueOptions
-        @OptionGroup var folder: FolderOptions
-
-        func run() throws {
-            let lock = folder.folder.lock()
-            defer { lock?.release() }
-            let authority = try folder.folder.authority()
-            let name = try CertificateName.checked(cluster: authority.cluster, role: role.rawValue, agency: agency, system: system)
-            try CertCommand.issue(name, hosts: [], as: self.name ?? "\(agency)-\(system)", issue, in: folder.folder, authority)
-        }
-    }
-
     /// `kho cert list`
     struct List: ParsableCommand {
         static let configuration = CommandConfiguration(abstract: "List the certificates in a directory.", aliases: ["ls"])

@@ -16,6 +16,11 @@ struct ContextCommand: ParsableCommand {
 
     static func load() throws(CommandError) -> ContextFile { try ContextFile.load(Settings.requiredContextFile()) }
 
+    /// Throws unless a context can have this name.
+    static func check(name: String) throws(CommandError) {
+        guard ContextFile.isName(name) else { throw .usage("a context name may contain only \(words: ContextFile.nameRule)") }
+    }
+
     static func unknown(_ name: String, in file: ContextFile) -> CommandError {
         let message: Message = "there is no context \"\(name)\""
         return .usage(message.suggesting(name, among: file.contexts.map(\.name)), remedy: "kho context list")
@@ -35,7 +40,7 @@ struct ContextCommand: ParsableCommand {
             if let clusterID, ClusterID(clusterID) == nil {
                 throw CommandError.usage("--cluster-id must be 32 hexadecimal digits", remedy: "kho cluster status -o json")
             }
-            guard ContextFile.isName(name) else { throw CommandError.usage("a context name may contain only \(words: ContextFile.nameRule)") }
+            try ContextCommand.check(name: name)
             var old: ContextFile.Context?
             let file = try ContextFile.update(Settings.requiredContextFile()) { file throws(CommandError) in
                 old = file[name]

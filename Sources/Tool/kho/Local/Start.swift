@@ -9,8 +9,10 @@ struct StartCommand: AsyncParsableCommand {
         commandName: "start", abstract: "Run a repository on this machine that keeps its data.",
         discussion: """
             The first start makes certificates, a storage node, a query node and pages of open data in the directory, \
-            and saves the contexts admin and owner. Every later start goes on with them. It runs until Ctrl-C or \
-            kho stop.
+            and saves the contexts admin and owner. It adds the example dataset shops, which the context reader sees \
+            without one field. Every later start goes on with them. It runs until Ctrl-C or kho stop.
+
+            While admin is the current context, commands for records use owner.
             """)
 
     @Argument(help: "Directory of the repository.", completion: .directory)

@@ -34,7 +34,7 @@ struct PersonCommand: AsyncParsableCommand {
         let output = try report.open(try cluster.settings(), isPrivate: true)
         let client = try await cluster.consumerClient()
         defer { client.close() }
-        let listed = try await cluster.stewardPort().listed(words: "")
+        let listed = try await StewardPort(cluster.access.forRecords()).listed(words: "")
         let visible: [DatasetDescription]
         do throws(KhoError) { visible = try await client.describe() } catch { throw CommandError(error) }
 
@@ -51,7 +51,7 @@ extension ClusterOptions {
     /// A client for a report on records. To an administrator every dataset would seem to be missing.
     func consumerClient() async throws(CommandError) -> KhoClient {
         let client = try await client()
-        if (try? access.isConsumer()) == true { return client }
+        if (try? access.forRecords().isConsumer()) == true { return client }
         client.close()
         throw CommandError(
             ErrorCode.denied.rawValue, "only a consumer's certificate has rights to records",
