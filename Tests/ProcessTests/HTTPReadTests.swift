@@ -225,7 +225,7 @@ extension ProcessTests {
             let text = lines.joined(separator: "\n")
             #expect(!text.contains(mark) && !text.contains(http.reader.prefix(40)))
             let figures = try http.ask(
-                "/metrics", at: .init(port: http.bus.monitor, monitor: 0, name: "", process: http.bus.process)
+                "/metrics", at: .init(port: http.bus.monitor, monitor: 0, files: "", process: http.bus.process)
             ).text
             #expect(figures.contains("kho_http_answers_total{status=\"401\"}") && !figures.contains(mark))
         }
