@@ -24,7 +24,7 @@ def say(text: str) -> None:
 
 
 def tls(name: str) -> str:
-    return f"--cert certificates/{name}.crt --key certificates/{name}.key --ca certificates/ca.crt"
+    return f"--cert certificates/{name}.crt --cert-key certificates/{name}.key --ca certificates/ca.crt"
 
 
 def free_ports() -> Iterator[int]:

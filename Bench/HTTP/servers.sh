@@ -56,7 +56,7 @@ say "$records records, and 64 systems with a token each"
 awk -v "count=$records" -f "$here/records.awk" >records.csv
 openssl genpkey -quiet -algorithm RSA -pkeyopt rsa_keygen_bits:2048 -out bus.key
 openssl pkey -in bus.key -pubout -out bus.pub
-token() { kho token make --key bus.key --issuer lgsp --aud kho --subject "$1" --expires 24h; }
+token() { kho token make --signing-key bus.key --issuer lgsp --aud kho --subject "$1" --expires 24h; }
 for n in {1..64}; do token "s$n"; done >tokens
 echo "X-JWT-Assertion: $(head -n 1 tokens)" >first.header
 echo "X-JWT-Assertion: $(token all)" >all.header
@@ -88,8 +88,8 @@ for node in n1 n2 n3 q1; do sed 's/:74/:75/' "$here/../../Cluster/Example/$node.
 } 2>cert.log
 for node in n1 n2 n3 q1; do serve $node khod --config $node.toml; done
 nodes=127.0.0.1:7502,127.0.0.1:7512,127.0.0.1:7522
-admin=(--cert certificates/admin.crt --key certificates/admin.key --ca certificates/ca.crt)
-owner=(--cert certificates/all.crt --key certificates/all.key --ca certificates/ca.crt)
+admin=(--cert certificates/admin.crt --cert-key certificates/admin.key --ca certificates/ca.crt)
+owner=(--cert certificates/all.crt --cert-key certificates/all.key --ca certificates/ca.crt)
 wait_until kho init --nodes $nodes --query 127.0.0.1:7532 "${admin[@]}"
 {
     cat "$here/catalogue.yaml"

@@ -14,7 +14,7 @@ expect on q1 kho node new
 expect on q1 systemctl start khod
 expect on n1 env -i PATH=/usr/bin:/bin \
     rclone mount --read-only --no-modtime --daemon --config /etc/kho/rclone.conf far:kho-archive /mnt
-expect on n1 kho node restore /mnt --key /var/lib/kho/keys/backup.key --config /etc/kho/khod.toml
+expect on n1 kho node restore /mnt --backup-key /var/lib/kho/keys/backup.key --config /etc/kho/khod.toml
 expect on n1 umount /mnt
 expect on n1 systemctl start khod
 until_done "$kho" member add --learner "${address[q1]}:7402"

@@ -20,7 +20,8 @@ $(openssl pkey -in sso.key -pubout | sed 's/^/        /')
 END
 gateway kho-stewards dau-moi-http
 expect on q1 systemctl enable --now kho-stewards
-token=$("$kho" token make --key sso.key --issuer sso --aud kho-dau-moi --subject steward --claim name=An --expires 1h)
+token=$("$kho" token make --signing-key sso.key --issuer sso --aud kho-dau-moi --subject steward \
+    --claim name=An --expires 1h)
 page=(curl --silent --noproxy '*' --header 'Host: dau-moi.example.vn' http://127.0.0.1:8090/datasets)
 until_done "${page[@]}" --fail-with-body --header "Authorization: Bearer $token"
 grep -q 'Hộ kinh doanh' "$scratch/last" || failed "the page lacks the steward's dataset"

@@ -34,7 +34,8 @@ started=$(awk '$1 == "process_start_time_seconds" { printf "%.0f", $2 }' "$scrat
 say "the timer's backup"
 expect on n2 systemctl enable --now kho-backup.timer
 expect on n2 systemctl start kho-backup.service
-expect "$kho" node verify "$machines"/n2/var/backups/kho/n2-*-verified.kho --key "$machines/n2/etc/kho/backup.key"
+expect "$kho" node verify "$machines"/n2/var/backups/kho/n2-*-verified.kho \
+    --backup-key "$machines/n2/etc/kho/backup.key"
 
 say "kho-http gives an open dataset as JSON and as a workbook"
 sed 's/^code: .*/code: mo/; s/^class: sharedOnRequest/class: open/; /name: \(licence_date\|owner\|capital\),/d' "$here/../Example/dataset.yaml" >open.yaml

@@ -44,7 +44,7 @@ extension ProcessTests {
                 && result.errors.contains("\(DemoCatalogue.tax.path) is not an administrator's certificate"),
             "\(result.errors)")
         #expect(
-            result.errors.contains("try: --context, or --cert and --key, with an administrator's certificate"),
+            result.errors.contains("try: --context, or --cert and --cert-key, with an administrator's certificate"),
             "\(result.errors)")
     }
 

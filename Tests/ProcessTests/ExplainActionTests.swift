@@ -43,6 +43,7 @@ extension ProcessTests {
         expect(try await access("get"), "allowed in some records")
         expect(try await access("get", key(true)), "allowed")
         expect(try await access("scan", key(false)), "denied")
+        #expect(try await access("export") == access("scan"))
         #expect(try await Set(access("write").values) == ["denied"])
         let command = ["access", "explain", "--as", DemoCatalogue.tax.path, "--dataset", DemoCatalogue.households]
         #expect(try await world.run(command + ["--action", "write"]).output.contains(": no right to write\n"))

@@ -5,22 +5,25 @@ package struct Localization: Sendable {
     package let language: Language
     /// A file to which sentences without a translation are appended, for tests; nil for none.
     private let untranslated: String?
+    /// Whether the times in sentences are shown as `local` shows them. Not for sentences that go into JSON.
+    private let showsLocalTimes: Bool
 
     /// The words for truth values and hidden values. They are translated once, since a table may have a million rows.
     package let yes, no, withheld, masked: String
 
-    package init(_ language: Language, untranslated: String? = nil) {
+    package init(_ language: Language, untranslated: String? = nil, showsLocalTimes: Bool = false) {
         self.language = language
         self.untranslated = untranslated
+        self.showsLocalTimes = showsLocalTimes
         func word(_ text: String) -> String {
             language == .english ? text : Vietnamese.words.translation(of: text) ?? text
         }
         (yes, no, withheld, masked) = (word("yes"), word("no"), word("‹withheld›"), word("‹masked›"))
     }
 
-    /// The localization of this process.
+    /// The localization of this process, for its terminal.
     package static let current = Localization(
-        Language(variable: variable), untranslated: variable("KHO_UNTRANSLATED"))
+        Language(variable: variable), untranslated: variable("KHO_UNTRANSLATED"), showsLocalTimes: true)
 
     private static func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 
@@ -28,17 +31,17 @@ package struct Localization: Sendable {
 
     /// The message, with its values untranslated.
     package func text(_ message: Message) -> String {
-        isOn ? shown(message.description, Vietnamese.sentences.translation(of: message)) : message.description
+        isOn ? shown(message.description, Vietnamese.sentences.translation(of: message)) : zoned(message.description)
     }
 
     /// Translates a finished sentence, by patterns. Prefer `text(_:)` wherever the sentence holds a user's text.
     package func sentence(_ text: String) -> String {
-        isOn ? shown(text, Vietnamese.sentences.translation(of: text)) : text
+        isOn ? shown(text, Vietnamese.sentences.translation(of: text)) : zoned(text)
     }
 
     /// A word that stands alone, as the heading of a column or a state in it; or a cell of findings.
     package func word(_ text: String) -> String {
-        guard isOn else { return text }
+        guard isOn else { return zoned(text) }
         let whole = Vietnamese.cell(text)
         let findings = text.split(separator: "; ", omittingEmptySubsequences: false)
         guard whole == nil, findings.count > 1 else { return shown(text, whole) }
@@ -62,20 +65,16 @@ package struct Localization: Sendable {
 
     /// A time, size, rate or duration, as `2026-12-31T08:00:00Z`, `2.1 GiB`, `1,500/s` or `2h 03m`. Other texts stay.
     package func measure(_ text: String) -> String {
-        language == .english ? text : Notation.time(text) ?? Notation.measure(text) ?? text
+        if let time = Notation.timeWithOffset(text, in: language) { return time }
+        return language == .english ? text : Notation.measure(text) ?? text
     }
 
-    /// A time such as `2026-12-31T08:00:00Z` as the clocks in Vietnam show it, in English too. Other texts stay.
-    package func local(_ time: String) -> String {
-        guard let local = Notation.time(time) else { return time }
-        guard language == .english else { return local }
-        let parts = local.split(separator: " ")
-        return parts[0].split(separator: "/").reversed().joined(separator: "-") + " \(parts[1]) (UTC+7)"
-    }
+    /// A time such as `2026-12-31T08:00:00Z` as the clocks in Vietnam show it, with its offset. Other texts stay.
+    package func local(_ time: String) -> String { Notation.timeWithOffset(time, in: language) ?? time }
 
     /// The time at which a term begins. A term of whole days is given by its first day.
     package func start(ofTerm time: String) -> String {
-        Notation.lastDay(time) == nil ? local(time) : String(local(time).prefix { $0 != " " })
+        Notation.lastDay(time) == nil ? local(time) : String(local(time).prefix { $0 != " " && $0 != "T" })
     }
 
     /// The time at which a term ends. A term of whole days is given by its last day.
@@ -94,7 +93,7 @@ package struct Localization: Sendable {
 
     /// Each line as a sentence, with the blanks around it. A line with a mark below it, as `^`, is quoted, and stays.
     package func lines(_ text: String) -> String {
-        guard isOn else { return text }
+        guard isOn else { return zoned(text) }
         // By bytes: to Swift CR LF is one character.
         let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
         return lines.indices.map { index in
@@ -110,9 +109,15 @@ package struct Localization: Sendable {
     private func shown(_ text: String, _ translation: String?) -> String {
         guard let translation else {
             if let untranslated, text.hasLetters { Self.append(text, to: untranslated) }
-            return text
+            return zoned(text)
         }
-        return language == .vietnamese ? translation : text
+        return zoned(text, translation: language == .vietnamese ? translation : nil)
+    }
+
+    /// The translation, or else the English text, with its times as this localization shows them.
+    package func zoned(_ english: String, translation: String? = nil) -> String {
+        let text = translation ?? english
+        return showsLocalTimes ? SentenceTimes(in: english).rewritten(in: text, language) : text
     }
 
     private static func append(_ text: String, to path: String) {

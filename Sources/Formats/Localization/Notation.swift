@@ -51,6 +51,21 @@ enum Notation {
 
     /// `2026-12-31T18:00:00Z` becomes `01/01/2027 01:00:00`, the time in Vietnam. Milliseconds are left out.
     static func time(_ text: String) -> String? {
+        guard let (day, clock) = inVietnam(text) else { return nil }
+        return date(day).map { "\($0) \(clock)" }
+    }
+
+    /// The same moment in full, as options read it back: `2027-01-01T01:00:00+07:00` in English, and
+    /// `01/01/2027 01:00:00+07:00` in Vietnamese.
+    static func timeWithOffset(_ text: String, in language: Language) -> String? {
+        guard let (day, clock) = inVietnam(text) else { return nil }
+        let rest = "\(clock)\(text.dropFirst(19).dropLast())\(offset)"
+        return language == .english ? "\(day)T\(rest)" : date(day).map { "\($0) \(rest)" }
+    }
+
+    /// The day and the time of day in Vietnam; nil also where these are after the year 9999.
+    private static func inVietnam(_ text: String) -> (day: String, clock: String)? {
+        guard text.utf8.last == UInt8(ascii: "Z") else { return nil }
         let form = String(decoding: text.utf8.map { (0x30...0x39).contains($0) ? 0x30 : $0 }, as: UTF8.self)
         guard form == "0000-00-00T00:00:00Z" || form == "0000-00-00T00:00:00.000Z" else { return nil }
         let parts = text.split { !$0.isNumber }.compactMap { Int32($0) }
@@ -59,10 +74,15 @@ enum Notation {
         (time.tm_hour, time.tm_min, time.tm_sec) = (parts[3] + hoursAheadOfUTC, parts[4], parts[5])
         // Carries the hours over into day, month and year.
         _ = timegm(&time)
-        func two(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
-        return "\(two(time.tm_mday))/\(two(time.tm_mon + 1))/\(time.tm_year + 1_900) "
-            + "\(two(time.tm_hour)):\(two(time.tm_min)):\(two(time.tm_sec))"
+        let year = time.tm_year + 1_900
+        guard (0...9_999).contains(year) else { return nil }
+        return (
+            "\(two(year / 100))\(two(year % 100))-\(two(time.tm_mon + 1))-\(two(time.tm_mday))",
+            "\(two(time.tm_hour)):\(two(time.tm_min)):\(two(time.tm_sec))"
+        )
     }
+
+    private static func two(_ number: Int32) -> String { number < 10 ? "0\(number)" : "\(number)" }
 
     /// The end of a term of whole days: `2027-12-31T17:00:00Z`, a midnight in Vietnam, becomes `hết 31/12/2027`.
     static func lastDay(_ text: String) -> String? {
@@ -74,6 +94,8 @@ enum Notation {
     static func isFigure(_ text: String) -> Bool { (time(text) ?? measure(text) ?? duration(text)) != nil }
 
     private static let hoursAheadOfUTC: Int32 = Int32(LocalDay.zoneMilliseconds / 3_600_000)
+    /// `+07:00`
+    static let offset: String = "+\(two(hoursAheadOfUTC)):00"
 
     private static let durationUnits = ["ms": "ms", "s": "giây", "m": "phút", "h": "giờ", "d": "ngày"]
 

@@ -20,11 +20,13 @@ package enum Explanation {
         case .none:
             break
         }
+        // No request uses `export`.
+        let showing = Actions.read.subtracting(.export)
         let rows: [Document] = dataset.schema.fields.map { field in
             var reasons: [String] = []
             var shown = false
             var ever = false
-            for (place, grant) in plan.grants.enumerated() where grant.fields.contains(field.id) && !grant.actions.isDisjoint(with: .read) {
+            for (place, grant) in plan.grants.enumerated() where grant.fields.contains(field.id) && !grant.actions.isDisjoint(with: showing) {
                 ever = true
                 let text = source(grant, dataset)
                 guard let holding else {

@@ -1,6 +1,7 @@
 import ClusterAdmin
 import Console
 import Core
+import Recovery
 import Replay
 
 /// The entries from one moment through another. A time includes all entries that have it.
@@ -22,6 +23,12 @@ package struct WritePeriod: Sendable {
             default: false
             }
         if isReversed { throw .usage("--until is before --since") }
+    }
+
+    /// Says how `--since` and `--until` were read.
+    package func tell() {
+        TimeOption.tell("--since", isReadAs: since.phrase)
+        if until != .end { TimeOption.tell("--until", isReadAs: until.phrase) }
     }
 
     private static func end(_ text: String) throws(CommandError) -> Moment {

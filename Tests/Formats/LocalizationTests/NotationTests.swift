@@ -15,11 +15,46 @@ import Testing
 
     @Test(arguments: [
         ("1023.5 KiB", "1.023,5 KiB"), ("0.3 ms", "0,3 ms"), ("1.25 s", "1,25 giây"), ("2h 03m", "2 giờ 3 phút"),
-        ("1.5 MiB/s", "1,5 MiB/giây"), ("2026-12-26T06:30:07Z", "26/12/2026 13:30:07"),
-        ("2026-12-31T17:00:00.250Z", "01/01/2027 00:00:00"), ("2028-02-28T23:59:59Z", "29/02/2028 06:59:59"),
+        ("1.5 MiB/s", "1,5 MiB/giây"),
     ])
     func aMeasureIsWrittenAsInVietnam(_ english: String, _ written: String) {
         #expect(vietnamese.measure(english) == written && Localization(.english).measure(english) == english)
+    }
+
+    @Test(arguments: [
+        ("2026-12-26T06:30:07Z", "2026-12-26T13:30:07+07:00", "26/12/2026 13:30:07+07:00"),
+        ("2026-12-31T17:00:00.250Z", "2027-01-01T00:00:00.250+07:00", "01/01/2027 00:00:00.250+07:00"),
+        ("2028-02-28T23:59:59Z", "2028-02-29T06:59:59+07:00", "29/02/2028 06:59:59+07:00"),
+        ("0001-01-01T00:00:00Z", "0001-01-01T07:00:00+07:00", "01/01/0001 07:00:00+07:00"),
+        ("9999-12-31T23:59:59Z", "9999-12-31T23:59:59Z", "9999-12-31T23:59:59Z"),
+    ])
+    func aTimeIsThatOfVietnamWithItsOffset(_ time: String, _ english: String, _ written: String) {
+        #expect(Localization(.english).measure(time) == english)
+        #expect(vietnamese.measure(time) == written)
+    }
+
+    @Test(arguments: ["written at T", "from T to T.", "~ until T→T", "T – T", "T", "(expires T)", "keys[0].until T: x"])
+    func aTerminalShowsTheTimesOfASentenceWithTheOffset(_ form: String) {
+        let text = form.replacing("T", with: "2026-12-26T06:30:07Z")
+        let shown = form.replacing("T", with: "2026-12-26T13:30:07+07:00")
+        let terminal = Localization(.english, showsLocalTimes: true)
+        for result in [terminal.text(.relayed(text)), terminal.word(text), terminal.lines(text)] {
+            #expect(result == shown)
+        }
+        #expect(Localization(.english).sentence(text) == text)
+    }
+
+    @Test(arguments: ["has no record T that", "T already exists", "is \"T\"", "scan --from T", "a time, such as T"])
+    func aTerminalLeavesKeysAndExamples(_ form: String) {
+        let text = form.replacing("T", with: "2026-12-26T06:30:07Z")
+        #expect(Localization(.english, showsLocalTimes: true).sentence(text) == text)
+    }
+
+    @Test func aVietnameseTerminalShowsTheOffsetToo() {
+        let terminal = Localization(.vietnamese, showsLocalTimes: true)
+        #expect(
+            terminal.text("from \("2027-12-31T05:00:00.100Z") until \("2027-12-31T05:00:00.900Z")")
+                == "từ 31/12/2027 12:00:00.100+07:00 đến 31/12/2027 12:00:00.900+07:00")
     }
 
     @Test(arguments: [
@@ -74,7 +109,7 @@ import Testing
 
     @Test func aTermOfWholeDaysEndsWithItsLastDay() {
         let (midnight, noon) = ("2027-12-31T17:00:00Z", "2027-12-31T05:00:00Z")
-        #expect([midnight, noon].map(vietnamese.end(ofTerm:)) == ["hết 31/12/2027", "31/12/2027 12:00:00"])
+        #expect([midnight, noon].map(vietnamese.end(ofTerm:)) == ["hết 31/12/2027", "31/12/2027 12:00:00+07:00"])
         expect("from \(midnight) until \(midnight)", "từ 01/01/2028 00:00:00 đến hết 31/12/2027")
         let change = vietnamese.word("~ key RS256 until \(noon), was \(midnight)")
         #expect(change == "~ khóa RS256 đến 31/12/2027 12:00:00, trước đây hết 31/12/2027")

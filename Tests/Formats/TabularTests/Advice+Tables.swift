@@ -52,18 +52,21 @@ extension Advice {
         Advice(
             says: "joins them", target: .dataset(key: "key"), file: Array("ten,xa\nAn,07\n".utf8),
             ways: ["--columns <key,ten,xa>": "A An 07", "--key-from <ten,xa>": "An~07 An 07"], other: "A,An,07\n"),
-        infer("takes these names", "ma,ten\nA,An\n", given: "--key x", ["--key <ten>": "An A"]),
-        infer("or name a column", "STT\n1\n2\n", ["--key <stt>": "1 1; 2 2"]),
-        infer("under their row numbers", "STT,Loại\n1,a\n2,a\n3,a\n4,b\n", ["--key stt": "1 a; 2 a; 3 a; 4 b"]),
-        infer("they are rejected", "Loại\na\na\na\na\nb\n", ["--key loai": "a a; !; !; !; b b"]),
-        infer("in later files", "Hàng,Kho\nGạo,Bắc\nNgô,Nam\n", ["--key <kho>": "Bắc Gạo; Nam Ngô"]),
-        infer("has personal data (", "Họ tên,Số tiền\nLê An,5\nLê Ba,70\n", ["--key <so_tien>": "5 Lê An; 70 Lê Ba"]),
+        infer("takes these names", "ma,ten\nA,An\n", given: "--key-columns x", ["--key-columns <ten>": "An A"]),
+        infer("or name a column", "STT\n1\n2\n", ["--key-columns <stt>": "1 1; 2 2"]),
+        infer("under their row numbers", "STT,Loại\n1,a\n2,a\n3,a\n4,b\n", ["--key-columns stt": "1 a; 2 a; 3 a; 4 b"]),
+        infer("they are rejected", "Loại\na\na\na\na\nb\n", ["--key-columns loai": "a a; !; !; !; b b"]),
+        infer("in later files", "Hàng,Kho\nGạo,Bắc\nNgô,Nam\n", ["--key-columns <kho>": "Bắc Gạo; Nam Ngô"]),
+        infer(
+            "has personal data (", "Họ tên,Số tiền\nLê An,5\nLê Ba,70\n",
+            ["--key-columns <so_tien>": "5 Lê An; 70 Lê Ba"]),
         infer(
             "joins columns", "Xã,Năm\nAn,2024\nAn,2025\nHòa,2024\n",
             ["--key-from xa,nam": "An~2024 An 2024; An~2025 An 2025; Hòa~2024 Hòa 2024"]),
         infer(
-            "the key is not unique: add a column of codes, or choose other columns with --key", "ma,v\nA,a\nA,b\n",
-            given: "--key ma", ["--key <v>": "a A; b A"]
+            "the key is not unique: add a column of codes, or choose other columns with --key-columns",
+            "ma,v\nA,a\nA,b\n",
+            given: "--key-columns ma", ["--key-columns <v>": "a A; b A"]
         ).quoted,
     ]
 

@@ -78,7 +78,7 @@ import Testing
             )
         }
         // A text without words matches other messages too.
-        #expect(texts.count { !$0.hasWords } == 9, "add a case for the new option to Advice.all, then count it here")
+        #expect(texts.count { !$0.hasWords } == 10, "add a case for the new option to Advice.all, then count it here")
     }
 
     @Test func optionsThatNeedAClusterHaveTheirTests() throws {

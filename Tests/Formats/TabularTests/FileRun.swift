@@ -40,7 +40,7 @@ struct FileRun {
 
     init(_ file: InputFile, _ target: Target, _ options: [(name: String, value: String)] = []) throws {
         var arguments = ImportArguments()
-        for (name, value) in options { try arguments.set(name == "key" ? "key-from" : name, value) }
+        for (name, value) in options { try arguments.set(name == "key-columns" ? "key-from" : name, value) }
         do throws(FileRefusal) {
             switch target {
             case .inferred:

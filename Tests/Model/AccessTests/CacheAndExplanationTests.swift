@@ -96,6 +96,12 @@ import Testing
         #expect(document["actions"] == ["get", "scan", "count", "watch", "export", "write"])
     }
 
+    @Test func theActionExportShowsNoField() throws {
+        var world = try World(sharing: "open")
+        try world.agree("g", ["export"], ["inner"])
+        #expect(access(try explain(world))[1] == "withheld")
+    }
+
     @Test func ofARecord() throws {
         let near = try explain(world(), "b/sys", World.near), far = try explain(world(), "b/sys", World.far)
         #expect(access(near) == ["visible", "visible", "visible", "withheld", "unknown"])

@@ -50,7 +50,7 @@ import Testing
     func noKeyIsProposedThatLosesManyRows(_ text: String, _ advised: String, _ records: Int) throws {
         let refusal = #expect(throws: FileRefusal.self) { try InferredFile.of(text) }
         #expect(refusal?.message.hasSuffix("loai, which is empty or repeated in 2 of 4 rows (lines 3, 4)") == true)
-        #expect(refusal?.remedy?.commandLine.contains("--key \(advised) ") == true)
+        #expect(refusal?.remedy?.commandLine.contains("--key-columns \(advised) ") == true)
         #expect(try InferredFile.of(text) { $0.keyColumns = [advised] }.records.count == records)
     }
 

@@ -94,8 +94,8 @@ import Testing
         #expect(
             report.rendered(.table, in: vietnamese) == """
 
-                12.480  12.480  1,5 KiB  0,8 ms  0,8  26/12/2026 13:30:07  2026-12-26T06:30:07Z  7402  12480  0.8  \
-                2026-12-26T06:30:07Z
+                12.480  12.480  1,5 KiB  0,8 ms  0,8  26/12/2026 13:30:07+07:00  2026-12-26T06:30:07Z  7402  12480  \
+                0.8  2026-12-26T06:30:07Z
 
                 """)
         for format in [OutputFormat.json, .yaml, .csv] {
@@ -114,7 +114,7 @@ import Testing
             report.rendered(.table, in: vietnamese) == """
                 vị trí                 12480
                 số bản ghi             12.480
-                thời gian của nhật ký  26/12/2026 13:30:07
+                thời gian của nhật ký  26/12/2026 13:30:07+07:00
                 tác động               đã tạo
                 dung lượng             toàn bộ đĩa: 1,5 KiB
                 các nút theo sau       nút: 1000, trạng thái: đang dò vị trí; nút: 2

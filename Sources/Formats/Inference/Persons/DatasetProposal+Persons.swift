@@ -19,7 +19,10 @@ extension DatasetProposal {
             let parts: String = key.filter { subject.verdict($0).sensitivity >= .personal }.map { names[$0] }
                 .joined(separator: ", ")
             warnings.append(
-                "the key has personal data (\(parts)), and whoever sees a record sees its key; --key chooses another")
+                """
+                the key has personal data (\(parts)), and whoever sees a record sees its key; --key-columns chooses \
+                another
+                """)
             remarks[keyName, default: []].append(
                 Remark(text: "The key has personal data. Whoever sees a record sees its key."))
         }

@@ -80,7 +80,7 @@ extension DatasetInference {
             return [.init(text: "No single column is a key. The import joins columns with --key-from \(parts).")]
         }
         guard profile.rank(key[0]) != .titledCode else { return [] }
-        let text = "Check that this column identifies a record in later files too. --key chooses another."
+        let text = "Check that this column identifies a record in later files too. --key-columns chooses another."
         return [.init(text: text, samples: profile.columns[key[0]].samples)]
     }
 

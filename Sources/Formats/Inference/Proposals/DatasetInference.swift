@@ -53,7 +53,7 @@ struct DatasetInference {
                 let known = Array(names.dropLast())
                 throw FileRefusal(
                     "the file has no column \"\(name)\" for the key\(NearestName.hint(name, among: known))",
-                    remedy: "\(option: "key") takes these names: \(known.joined(separator: ", "))")
+                    remedy: "\(option: "key-columns") takes these names: \(known.joined(separator: ", "))")
             }
             if !givenKey.contains(index) { givenKey.append(index) }
         }

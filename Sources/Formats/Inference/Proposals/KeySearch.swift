@@ -46,7 +46,7 @@ struct KeySearch {
         guard !best.columns.isEmpty else {
             throw FileRefusal(
                 "no column can be the key",
-                remedy: "add a column with a code for each record, or name a column with \(option: "key")")
+                remedy: "add a column with a code for each record, or name a column with \(option: "key-columns")")
         }
         var choice: Choice = Choice(columns: best.columns.sorted())
         if best.loss.count > 0 { choice.warnings.append(try warning(on: best)) }
@@ -187,13 +187,15 @@ struct KeySearch {
         guard let numbers = profile.columns.indices.first(where: { profile.numbersRows($0) && gaps($0) == 0 }) else {
             throw FileRefusal(
                 text,
-                remedy: "correct these rows or add a column of codes; with \(option: "key", key) they are rejected")
+                remedy: """
+                    correct these rows or add a column of codes; with \(option: "key-columns", key) they are rejected
+                    """)
         }
         throw FileRefusal(
             text,
             remedy: """
-                correct these rows; \(option: "key", names[numbers]) keeps all under their row numbers, which later \
-                files must not change
+                correct these rows; \(option: "key-columns", names[numbers]) keeps all under their row numbers, \
+                which later files must not change
                 """)
     }
 

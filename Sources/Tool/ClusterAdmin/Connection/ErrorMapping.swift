@@ -7,7 +7,7 @@ import Tabular
 extension CommandError {
     static let unreachableNumber: UInt16 = 8007
 
-    static let asAdministrator: Message = "--context, or --cert and --key, with an administrator's certificate; kho context show names the one in use"
+    static let asAdministrator: Message = "--context, or --cert and --cert-key, with an administrator's certificate; kho context show names the one in use"
 
     static let otherPort: Message = """
         kho context show; --endpoints takes a query node's client port (usually 7400), and --admin-endpoints an \

@@ -6,7 +6,8 @@ import Records
 package enum TimeOption: Equatable, Sendable {
     /// A day in Vietnam: `2027-03-01`, `01/03/2027` or `1/3/2027`.
     case day(CalendarDate)
-    /// Milliseconds since 1970: `2027-03-01T01:30:00Z`, `2027-03-01T08:30:00+07:00` or `01/03/2027 08:30:00`.
+    /// Milliseconds since 1970: `2027-03-01T01:30:00Z`, `2027-03-01T08:30:00+07:00` or `01/03/2027 08:30`. Seconds and
+    /// zone may be left out; the zone is then Vietnam's.
     case moment(Int64)
     /// Milliseconds before now: `30m`, `12h` or `7d`.
     case age(Int64)
@@ -17,10 +18,10 @@ package enum TimeOption: Equatable, Sendable {
     /// Parses what was typed.
     package init(_ text: String) {
         let units: [Character?: Int64] = ["m": 60_000, "h": 3_600_000, "d": 86_400_000]
-        let day: String = String(text.prefix { $0 != "T" })
+        let day: String = String(text.prefix { $0 != "T" && $0 != " " })
         if let date = CalendarDate(text: Self.yearFirst(text)) {
             self = .day(date)
-        } else if let moment = TimestampText.parse(withOffset: Self.withOffset(text)) {
+        } else if let moment = TimestampText.parse(withOffset: Self.completed(text)) {
             self = .moment(moment)
         } else if let unit = units[text.last], let count = UInt16(text.dropLast()) {
             self = .age(Int64(count) * unit)
@@ -43,7 +44,28 @@ package enum TimeOption: Equatable, Sendable {
         case .impossibleDay(let day): throw .usage(noSuchDay(day, of: option))
         case .malformed:
             throw .usage(
-                "\(option) must be a time such as 2026-12-01, 1/12/2026, 2026-12-01T08:30:00Z or 7d, not \"\(text)\"")
+                "\(option) must be a time such as 2026-12-01, 1/12/2026, '2026-12-01 08:30' or 7d, not \"\(text)\"")
+        }
+    }
+
+    /// A time in a sentence, from milliseconds since 1970.
+    package static func phrase(_ time: Int64) -> Message { "the moment \(TimestampText.write(time))" }
+
+    /// Says on the standard error how an option was read, so that a wrong zone or day shows at once.
+    package static func tell(_ option: String, isReadAs reading: Message) {
+        StandardStreams.note("\(option) is read as \(reading)")
+    }
+
+    /// The same for this day or moment.
+    ///
+    /// - Parameter isEnd: a day is included.
+    package func tell(as option: String, isEnd: Bool) {
+        switch self {
+        case .day(let date):
+            let day = LocalDay(rawValue: date.day)
+            Self.tell(option, isReadAs: Self.phrase(isEnd ? day.end - 1 : day.start))
+        case .moment(let time): Self.tell(option, isReadAs: Self.phrase(time))
+        case .age, .impossibleDay, .malformed: break
         }
     }
 
@@ -71,13 +93,16 @@ package enum TimeOption: Equatable, Sendable {
         return parts.reversed().map { $0.count == 1 ? "0\($0)" : "\($0)" }.joined(separator: "-")
     }
 
-    /// Turns a time in Vietnam, as `kho` prints it in Vietnamese, into one with its offset. Other texts are unchanged.
-    private static func withOffset(_ text: String) -> String {
-        let parts: [Substring] = text.split(separator: " ")
-        guard parts.count == 2, parts[0].contains("/"),
-            let local = TimestampText.parse(withOffset: "\(yearFirst(String(parts[0])))T\(parts[1])Z")
-        else { return text }
-        return TimestampText.write(local - LocalDay.zoneMilliseconds)
+    /// Turns `28/12/2026 9:01` into `2026-12-28T09:01:00+07:00`. A text without a time of day is unchanged.
+    private static func completed(_ text: String) -> String {
+        let form = #/([0-9/-]+)[T ]([0-9]{1,2})(:[0-9]{2})(:[0-9.]+)? ?(?:(Z|UTC)|([+-][0-9]{2})(?::?([0-9]{2}))?)?/#
+        // Reports name Vietnam's zone so.
+        let bare = text.replacing(" (UTC+7)", with: "+07")
+        guard let (_, day, hour, minute, second, utc, hours, minutes) = bare.wholeMatch(of: form)?.output else {
+            return text
+        }
+        let zone = utc != nil ? "Z" : "\(hours ?? "+07"):\(minutes ?? "00")"
+        return "\(yearFirst(String(day)))T\(("0" + hour).suffix(2))\(minute)\(second ?? ":00")\(zone)"
     }
 
     private static func isImpossible(_ day: String) -> Bool {

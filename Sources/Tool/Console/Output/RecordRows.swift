@@ -26,8 +26,14 @@ package struct RecordRows: Sendable {
 
     package var columns: [Table.Column] {
         [.named(dataset.keyName, "key", alignment: .left)]
-            + fields.map { .named($0.name, "fields.\($0.name)", alignment: Self.alignment($0.kind)) }
+            + fields.map { .named($0.name, "fields.\($0.name)", Self.style($0.kind), alignment: Self.alignment($0.kind)) }
     }
+
+    /// How a table shows the values of a field.
+    package static func style(_ kind: ValueKind) -> Table.Style { kind == .timestamp ? .time : .plain }
+
+    /// The names of the fields that hold times.
+    package var timestamps: Set<String> { Set(fields.filter { $0.kind == .timestamp }.map(\.name)) }
 
     private static func alignment(_ kind: ValueKind) -> Table.Alignment {
         switch kind {

@@ -21,6 +21,8 @@ package struct Report: Sendable {
     /// What the table and the CSV file show instead of a body that is one row: a flat object. Its names are those of fields or of keys in a file, and so
     /// the same in each language.
     package var listed: Document?
+    /// The members of `listed` that hold times.
+    package var timestamps: Set<String> = []
     /// Members of a body that is one row whose texts are words of Kho's own, besides `usualWords`.
     package var words: Set<String> = []
     /// Members that hold such words in every report.
@@ -106,7 +108,8 @@ package struct Report: Sendable {
             let text =
                 listed == nil
                 ? Table.text(of: member, words: words.union(Self.usualWords), localization)
-                : Table.text(member.value, .plain, localization)
+                : timestamps.contains(member.name)
+                    ? Table.text(ofTimestamp: member.value, localization) : Table.text(member.value, .plain, localization)
             let shown = emphasis?(member.name, member.value).map { $0.applied(to: text, colours) } ?? text
             return (listed == nil ? localization.word(name) : name, shown)
         })

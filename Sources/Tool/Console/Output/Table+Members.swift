@@ -4,7 +4,7 @@ import Localization
 
 /// Values of Kho's own members for which a report names no style. The member's name tells what they are.
 ///
-/// In English they are shown as JSON has them. Records and other data of users never come here.
+/// In English all but times are as JSON has them. Records and other data of users never come here.
 extension Table {
     /// Last words of members whose values name something or were written by somebody: they stay as they can be typed.
     private static let literal: Set<String> = [
@@ -18,10 +18,12 @@ extension Table {
 
     /// The value of the member with this name.
     static func text(_ value: Document, of member: String, _ localization: Localization) -> String {
-        guard localization.language != .english else { return text(value, .plain, localization) }
         let word = lastWord(of: member)
         // A record's index is typed in `--if index:N`.
         guard !literal.contains(word), member != "index" else { return text(value, .plain, localization) }
+        guard localization.language != .english else {
+            return text(value, value.string == nil ? .plain : .time, localization)
+        }
         switch value {
         case .bool(let holds) where member == "ok": return localization.word(holds ? "passed" : "failed")
         case .int(let number) where moments.contains(word) && number > momentMin:

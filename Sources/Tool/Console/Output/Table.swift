@@ -7,13 +7,13 @@ import Records
 package struct Table: Sendable {
     /// How a column's values are shown.
     package enum Style: Sendable {
-        /// Texts to the left, numbers to the right. In Vietnamese the member's name tells which are figures.
+        /// Texts to the left, numbers to the right. The member's name tells which are figures.
         case plain
         /// Whole numbers with separators of thousands.
         case count
         /// Bytes, as `2.1 GiB`.
         case bytes
-        /// Milliseconds since 1970, as a time: in UTC, or in Vietnamese that of Vietnam.
+        /// Milliseconds since 1970 or a time in UTC, as the clocks in Vietnam show it, with the offset.
         case time
         /// The time at which a term ends, as its last day or as the clocks in Vietnam show it.
         case end
@@ -61,8 +61,8 @@ package struct Table: Sendable {
         }
 
         /// A column of what people named and wrote.
-        package static func named(_ title: String, _ member: String, alignment: Alignment? = nil) -> Column {
-            var column = Column(title, member, alignment: alignment)
+        package static func named(_ title: String, _ member: String, _ style: Style = .plain, alignment: Alignment? = nil) -> Column {
+            var column = Column(title, member, style, alignment: alignment)
             column.isNamed = true
             return column
         }
@@ -80,9 +80,12 @@ package struct Table: Sendable {
 
         func cell(in row: Document, _ localization: Localization) -> String {
             if let text = shown?(row) { return localization.word(HumanText.escaped(text)) }
-            if let translated, localization.language != .english {
-                return HumanText.escaped(translated(row, localization))
+            if let translated {
+                let english = Table.text(value(in: row), .plain, localization)
+                guard localization.language != .english else { return localization.zoned(english) }
+                return localization.zoned(english, translation: HumanText.escaped(translated(row, localization)))
             }
+            if isNamed, style == .time { return Table.text(ofTimestamp: value(in: row), localization) }
             guard style == .plain, !isNamed else { return Table.text(value(in: row), style, localization) }
             return Table.text(value(in: row), of: member, localization)
         }
@@ -168,6 +171,13 @@ package struct Table: Sendable {
         case (.object, _): HumanText.escaped(JSONWriter.compact(value))
         }
     }
+
+    /// The value of a field of the kind `timestamp`. It is the same in each language, as a filter takes it.
+    static func text(ofTimestamp value: Document, _ localization: Localization) -> String {
+        text(value.string.map { .string(english.local($0)) } ?? value, .plain, localization)
+    }
+
+    private static let english: Localization = Localization(.english)
 
     private static func tenths(_ number: Double) -> String {
         guard number.magnitude < 1e15 else { return "\(number)" }

@@ -3,19 +3,19 @@ import Backup
 import ClusterAdmin
 import Console
 import Core
+import Recovery
 import Replay
 import Standalone
 
 /// The options of every command that reads an archive. The command itself declares the folder.
 struct ArchiveOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("Backup key that the node encrypted it with.", valueName: "file"), completion: .file())
-    var key: String?
+    @OptionGroup var key: BackupKeyOption
     @OptionGroup var choice: ClusterChoice
     @OptionGroup var context: ContextOptions
 
     /// The folder and the key; by default those of the context's `kho start`.
     func place(_ folder: String?) throws(CommandError) -> ArchivePlace {
-        try ArchivePlace(folder: folder, key: key) { () throws(CommandError) in
+        try ArchivePlace(folder: folder, key: key.path) { () throws(CommandError) in
             try Settings.current(Reach(), contextName: context.context)
         }
     }
@@ -48,6 +48,17 @@ struct ArchiveOptions: ParsableArguments {
         ArchiveFault.warn(of: inventory.faults)
         return inventory
     }
+}
+
+/// `--backup-key`, where the folder of `kho start` has a default for it.
+struct BackupKeyOption: ParsableArguments {
+    @Option(help: ArgumentHelp("Backup key that the node encrypted it with.", valueName: "file"), completion: .file())
+    var backupKey: String?
+    @OptionGroup var former: FormerKeyOption
+
+    var path: String? { backupKey ?? former.key }
+
+    func validate() throws { try former.check(against: backupKey, of: "--backup-key") }
 }
 
 /// `--cluster-id`

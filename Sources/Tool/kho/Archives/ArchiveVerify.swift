@@ -5,6 +5,7 @@ import ClusterAdmin
 import Console
 import Core
 import NodeFiles
+import Recovery
 import Replay
 
 extension ArchiveCommand {
@@ -42,7 +43,7 @@ extension ArchiveCommand {
                     "\(config) has no table [archive]", remedy: "kho archive verify --help")
             }
             var archive: ArchiveOptions = archive
-            archive.key = archive.key ?? node?.backupKey
+            archive.key.backupKey = archive.key.path ?? node?.backupKey
             let place = try archive.place(directory ?? node?.archive?.folder)
             let key: BackupKey = try NodeCommand.SealedFile.key(at: place.key)
             var own: LocalDrill?

@@ -1,6 +1,7 @@
 import ArgumentParser
 import ClusterAdmin
 import Console
+import Recovery
 import Replay
 import Undo
 
@@ -28,6 +29,7 @@ extension ArchiveCommand {
 
         func run() async throws {
             let period: WritePeriod = try WritePeriod(since: since, until: until)
+            period.tell()
             let inventory: ArchiveInventory = try archive.open(directory)
             let scratch: ArchiveScratch = try space.make(for: inventory.clusters)
             defer { scratch.remove() }

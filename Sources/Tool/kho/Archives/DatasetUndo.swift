@@ -4,6 +4,7 @@ import Console
 import Core
 import KhoClient
 import Localization
+import Recovery
 import Replay
 import Standalone
 import Transfer
@@ -43,8 +44,7 @@ struct DatasetUndo: AsyncParsableCommand {
     var rejects: String?
     @Option(help: ArgumentHelp("Directory of the archive.", valueName: "directory"), completion: .directory)
     var archive: String?
-    @Option(help: ArgumentHelp("Backup key that the node encrypted it with.", valueName: "file"), completion: .file())
-    var key: String?
+    @OptionGroup var key: BackupKeyOption
     @OptionGroup var space: ScratchOptions
     @OptionGroup var output: OutputOptions
     @Option(help: ArgumentHelp("Query nodes, HOST[:7400], comma-separated.", valueName: "hosts"))
@@ -56,14 +56,14 @@ struct DatasetUndo: AsyncParsableCommand {
 
     func run() async throws {
         try DisclosureCommand.refuseRepeats(of: ["--since", "--until", "--by"])
-        let request: UndoRequest = .init(
-            try WritePeriod(since: since, until: until), by: by, patience: timeout.duration, trustsArchive: trustArchive
-        )
+        let period = try WritePeriod(since: since, until: until)
+        period.tell()
+        let request = UndoRequest(period, by: by, patience: timeout.duration, trustsArchive: trustArchive)
         let reach: Reach = .init(
             endpoints: ReachOptions.split(endpoints), certificate: identity.cert, key: identity.certKey,
             ca: identity.ca)
         let access: ClusterAccess = .init(reach: reach, contextName: context.context, timeout: timeout)
-        let place: ArchivePlace = try ArchivePlace(folder: archive, key: key, settings: access.settings)
+        let place: ArchivePlace = try ArchivePlace(folder: archive, key: key.path, settings: access.settings)
         try ProtectedFiles.check(rejects, inputs: [place.key], settings: access.settings())
         let inventory: ArchiveInventory = try ArchiveOptions.inventory(of: place.folder, key: place.key)
         let scratch: ArchiveScratch = try space.make(for: inventory.clusters)

@@ -4,6 +4,7 @@ import Console
 import Core
 import Glibc
 import Localization
+import Recovery
 import Replay
 import Undo
 
@@ -36,7 +37,10 @@ struct MomentOptions: ParsableArguments {
     /// - Parameter name: the cluster's, if the command knows it.
     func find(in sealed: NodeCommand.SealedFile, cluster name: String? = nil) throws(CommandError) -> FoundMoment {
         var moment: Moment = .end
-        if let at { moment = try Moment(at, of: "--at") }
+        if let at {
+            moment = try Moment(at, of: "--at")
+            TimeOption.tell("--at", isReadAs: moment.phrase)
+        }
         let id: ClusterID? = try choice.id()
         LiveArchive.waitForOpenPieces(in: sealed.file)
         let inventory: ArchiveInventory = try ArchiveOptions.inventory(of: sealed.file, key: sealed.key)

@@ -56,6 +56,7 @@ struct ApplyOptions: ParsableArguments {
 
     func run(only kind: ObjectKind?, _ cluster: ClusterOptions, _ output: OutputOptions) async throws {
         let changes = try files.changes(only: kind)
+        for warning in changes.exportWarnings { StandardStreams.warn(warning) }
         guard !dryRun else { return try await preview(changes, cluster, output) }
         let administration = try cluster.administration()
         let outcome = await ChangeRun(administration).apply(changes)

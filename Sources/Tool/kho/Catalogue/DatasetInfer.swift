@@ -26,12 +26,16 @@ struct DatasetInfer: ParsableCommand {
     @Option(help: ArgumentHelp("Agency that owns the dataset. Default: the one of kho start.", valueName: "agency"))
     var owner: String?
     @Option(help: ArgumentHelp("Column of the key, or several with commas between them.", valueName: "columns"))
-    var key: String?
+    var keyColumns: String?
+    @OptionGroup var former: FormerKeyOption
     @OptionGroup var reading: ReadingArguments
     @Option(help: ArgumentHelp("File format, if it should not be detected from the content.", visibility: .hidden))
     var format: FileFormat?
 
+    var key: String? { keyColumns ?? former.key }
+
     mutating func validate() throws {
+        try former.check(against: keyColumns, of: "--key-columns")
         guard !reading.exact else { throw ValidationError("--exact turns detection off: leave it out") }
         for (name, text) in [("code", code), ("owner", owner)] {
             guard let text else { continue }
@@ -80,7 +84,8 @@ struct DatasetInfer: ParsableCommand {
         for warning in proposal.warnings { StandardStreams.warn(.relayed(warning)) }
         for doubt in proposal.doubts { StandardStreams.warn("the import will read \(Message.relayed(doubt))") }
         if key != nil, proposal.rejected.contains(where: { $0.rule == .duplicateKey }) {
-            StandardStreams.warn("the key is not unique: add a column of codes, or choose other columns with --key")
+            StandardStreams.warn(
+                "the key is not unique: add a column of codes, or choose other columns with --key-columns")
         }
         guard !proposal.rejected.isEmpty else { return }
         StandardStreams.warn("the import will reject these lines and end with status 65:")

@@ -36,7 +36,10 @@ struct DiffCommand: AsyncParsableCommand {
         outcome.tellUncompared()
         outcome.tellWidened(by: changes)
         // Without a difference a timer sends no mail.
-        if outcome.differs { for text in outcome.warningsBesideLines { StandardStreams.warn(.relayed(text)) } }
+        if outcome.differs {
+            for text in outcome.warningsBesideLines { StandardStreams.warn(.relayed(text)) }
+            for warning in changes.exportWarnings { StandardStreams.warn(warning) }
+        }
         if outcome.differs || output.output != .table { output.print(outcome.difference) }
         guard !outcome.differs else { throw ExitCode(ExitStatus.checkFailed.rawValue) }
     }

@@ -25,9 +25,11 @@ struct VerbRequest {
         with(member, text.map { .string(TextRules.isNFC($0) ? $0 : TextRules.normalised($0)) })
     }
 
-    /// The request with the day or moment of the option that has the member's name.
+    /// The request with the day or moment of the option that has the member's name. Says how it was read.
     func with(_ member: StewardVerb.Member, moment text: String?) throws(CommandError) -> VerbRequest {
-        with(member, text: try TimeOption.catalogueText(text, of: "--" + member.rawValue))
+        let option = "--" + member.rawValue
+        if let text { TimeOption(text).tell(as: option, isEnd: member == .until) }
+        return with(member, text: try TimeOption.catalogueText(text, of: option))
     }
 
     /// Uses the verb on each object in turn, and prints what became of those before the first failure.

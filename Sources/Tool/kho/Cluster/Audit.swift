@@ -15,7 +15,7 @@ struct AuditCommand: AsyncParsableCommand {
             Reads each member's audit file, and the rotated files beside it. Works without a quorum. If a member does \
             not answer, the acts of the others are listed and the exit status is 69.
 
-            A time is a day in Vietnam (2026-12-01), a moment in UTC (2026-12-01T08:30:00Z) or an age (12h, 7d).
+            A time is a day (2026-12-01) or a moment ('2026-12-01 08:30') in Vietnam, or an age (12h, 7d).
             """)
     @Option(help: ArgumentHelp("List only acts from this time on.", valueName: "time"))
     var since: String?
@@ -35,6 +35,8 @@ struct AuditCommand: AsyncParsableCommand {
         if let start = request.since, let end = request.until, end <= start {
             throw CommandError.usage("--until is before --since")
         }
+        if let start = request.since { TimeOption.tell("--since", isReadAs: TimeOption.phrase(start)) }
+        if let end = request.until { TimeOption.tell("--until", isReadAs: TimeOption.phrase(end - 1)) }
         if let by, by.utf8.split(separator: UInt8(ascii: "/")).count != 2 {
             throw CommandError.usage("--by must be AGENCY/SYSTEM, not \"\(by)\"", remedy: "kho principal list")
         }

@@ -9,6 +9,7 @@ import KhoClient
 import Localization
 import NodeFiles
 import Records
+import Recovery
 
 extension NodeCommand {
     /// `kho node backup`
@@ -53,7 +54,6 @@ extension NodeCommand {
         mutating func validate() throws {
             if local == nil {
                 guard node != nil else { throw ValidationError("Missing expected argument '<node>'") }
-                guard file != nil else { throw ValidationError("Missing expected argument '<file>'") }
                 guard keep == nil else { throw ValidationError("--keep needs --local") }
                 guard !verify else { throw ValidationError("--verify needs --local") }
                 guard scratch == nil else { throw ValidationError("--scratch needs --local") }
@@ -62,7 +62,8 @@ extension NodeCommand {
 
         func run() async throws {
             if let local { return try await LocalBackup(folder: local, keep: keep, config: config, alwaysVerifies: verify, isAutomatic: automatic, scratch: scratch).run(timeout: cluster.timeout, show: output.print) }
-            guard let node, let file else { return }
+            guard let node else { return }
+            guard let file else { throw Self.missingArgument(beside: node) }
             guard !FileAccess.exists(file) else { throw CommandError.usage("\(file) already exists", remedy: "another file name") }
             let administration = try await cluster.access.administration(of: node)
             let client: AdminClient
@@ -89,20 +90,36 @@ extension NodeCommand {
             output.print(backup.report(outcome, file: file))
             if let staleness = backup.staleness { StandardStreams.warn("\(staleness); health and metrics omit this backup") }
         }
+
+        /// The error of a command line with one argument, which the parser has taken for the node.
+        static func missingArgument(beside word: String) -> CommandError {
+            guard word.hasSuffix(".kho") || word.contains("/") else {
+                return .usage("the file to write is missing after the node \(word)", remedy: "kho node backup \(shell: word) FILE")
+            }
+            return CommandError(
+                8001, "the node to back up is missing before the file \(word)", details: ["kho member list shows the names of the nodes"],
+                remedy: "kho node backup NODE \(shell: word)", status: .usage)
+        }
     }
 
     /// What both readers of a backup are given.
     struct SealedFile: ParsableArguments {
         @Argument(help: "Backup file. kho node restore and kho node extract also take the directory of an archive.", completion: .file())
         var file: String
-        @Option(help: ArgumentHelp("Backup key that the node encrypted it with.", valueName: "file"), completion: .file())
-        var key: String
+        @Option(help: ArgumentHelp("Backup key that the node encrypted it with; required.", valueName: "file"), completion: .file())
+        var backupKey: String?
+        @OptionGroup var former: FormerKeyOption
+
+        /// The file of the backup key.
+        var key: String { backupKey ?? former.key ?? "" }
+
+        func validate() throws { try former.require(backupKey, of: "--backup-key") }
 
         static func key(at path: String) throws(CommandError) -> BackupKey {
             do throws(KeyFileError) { return try BackupKey(path: path) } catch {
                 switch error {
                 case let .file(error): throw .file(error)
-                case let .backup(error): throw .badData(.relayed(error.description, beginningWith: path), remedy: "--key with the file that kho node backup-key created")
+                case let .backup(error): throw .badData(.relayed(error.description, beginningWith: path), remedy: "--backup-key with the file that kho node backup-key created")
                 }
             }
         }

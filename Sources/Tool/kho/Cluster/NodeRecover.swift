@@ -5,6 +5,7 @@ import Core
 import Localization
 import NodeFiles
 import Records
+import Recovery
 
 extension NodeCommand {
     /// `kho node recover`
@@ -28,7 +29,7 @@ extension NodeCommand {
 
                 If a wrong clock has moved the log's time ahead, correct the clock. The log's time then stands still \
                 until the clock reaches it. To set it back instead, stop all nodes and recover the last leader with \
-                --rewind-time (docs/operating/recovery.md).
+                --rewind-time.
                 """)
 
         @Option(

@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterAdmin
 import Configuration
 import Console
+import Recovery
 import Tabular
 import Transfer
 
@@ -34,12 +35,14 @@ struct ReachOptions: ParsableArguments {
     var endpoints: String?
     @Option(help: ArgumentHelp("Nodes' administration addresses, HOST[:7402], comma-separated.", valueName: "hosts"))
     var adminEndpoints: String?
-    @Option(help: ArgumentHelp("Client certificate (PEM).", valueName: "file"), completion: .file())
-    var cert: String?
-    @Option(help: ArgumentHelp("Private key of the certificate (PEM).", valueName: "file"), completion: .file())
-    var key: String?
-    @Option(help: ArgumentHelp("Certificate of the cluster's authority (PEM).", valueName: "file"), completion: .file())
-    var ca: String?
+    @OptionGroup var identity: CertificateOptions
+    @OptionGroup var former: FormerKeyOption
+
+    var cert: String? { identity.cert }
+    var key: String? { identity.certKey ?? former.key }
+    var ca: String? { identity.ca }
+
+    func validate() throws { try former.check(against: identity.certKey, of: "--cert-key") }
 
     var reach: Reach {
         Reach(endpoints: Self.split(endpoints), adminEndpoints: Self.split(adminEndpoints), certificate: cert, key: key, ca: ca)
@@ -57,7 +60,10 @@ struct ContextOptions: ParsableArguments {
 extension Settings {
     /// What holds for this command.
     static func current(_ reach: ReachOptions, _ context: ContextOptions) throws(CommandError) -> Settings {
-        try current(reach.reach, contextName: context.context)
+        var settings = try current(reach.reach, contextName: context.context)
+        // `kho context show` names the option as it was typed.
+        if reach.key != nil { settings.key?.source = reach.identity.certKey == nil ? "--key" : "--cert-key" }
+        return settings
     }
 }
 

@@ -26,7 +26,7 @@ struct ReportOptions: ParsableArguments {
     ///   - settings: of the command's connection, whose files are never overwritten.
     ///   - isPrivate: the report has personal data, and its file gets mode 600.
     func open(_ settings: Settings?, isPrivate: Bool = false) throws(CommandError) -> ReportOutput {
-        let localization = language.map { Localization($0) } ?? .current
+        let localization = language.map { Localization($0, showsLocalTimes: true) } ?? .current
         guard let file else { return ReportOutput(file: nil, options: output, localization: localization) }
         guard [".xlsx", ".html", ".htm"].contains(where: { file.lowercased().hasSuffix($0) }) else {
             throw .usage("the name of a report must end in .xlsx or .html: \(file)")

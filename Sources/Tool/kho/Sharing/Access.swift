@@ -38,7 +38,7 @@ struct AccessCommand: ParsableCommand {
                 adminEndpoints: ReachOptions.split(adminEndpoints), certificate: identity.cert, key: identity.certKey,
                 ca: identity.ca)
             let access = ClusterAccess(reach: reach, contextName: context.context, timeout: timeout)
-            let request = ExplainRequest(principal: principal, dataset: dataset, key: key, action: action?.rawValue)
+            let request = ExplainRequest(principal: principal, dataset: dataset, key: key, action: action?.deciding.rawValue)
             let reply = try await access.administration().reply(.accessExplain, request) { refusal in
                 guard refusal.code == .notFound else { return nil }
                 var error = CommandError(refusal)
@@ -46,23 +46,27 @@ struct AccessCommand: ParsableCommand {
                 return error
             }
             // A node of release 0.1.0 answers as if no action had been named.
-            guard reply.answer.action == action?.rawValue else {
+            guard reply.answer.action == action?.deciding.rawValue else {
                 throw CommandError(
                     ErrorCode.unsupported.rawValue, "the node that answered is too old to explain one action",
                     remedy: "kho cluster status for the nodes' versions, or the command without --action", status: .failure)
             }
             for warning in reply.answer.warnings { StandardStreams.warn(.relayed(warning)) }
-            output.print(Self.report(reply, principal: principal, key: key))
+            if action == .export { StandardStreams.note("the action export allows nothing; kho export needs scan, which is explained here") }
+            output.print(Self.report(reply, principal: principal, key: key, action: action))
         }
 
-        static func report(_ reply: AdminClient.Reply<AccessExplanation>, principal: String, key: String?) -> Report {
+        static func report(_ reply: AdminClient.Reply<AccessExplanation>, principal: String, key: String?, action: Action? = nil) -> Report {
             let answer = reply.answer
+            let members = (reply.document.members ?? []).map { member -> Document.Member in
+                member.name == "action" && action == .export ? .init("action", "export") : member
+            }
             var heading = "\(principal) in \(answer.dataset): \(rights(answer))"
             if let key { heading += "; record \(key) is \(answer.record ?? "unknown")" }
             for agreement in answer.notInForce ?? [] { heading += "\n  \(agreement)" }
             return Report(
                 schema: "kho.access.explain/1",
-                body: .object([.init("principal", .string(principal)), .init("key", key.map { .string($0) } ?? .null)] + (reply.document.members ?? [])), rows: "fields",
+                body: .object([.init("principal", .string(principal)), .init("key", key.map { .string($0) } ?? .null)] + members), rows: "fields",
                 columns: [.init("FIELD", "field"), .init("SENSITIVITY", "sensitivity"), .init("ACCESS", "access", .words), .init("REASON", "because", .words)],
                 heading: heading,
                 emphasis: { member, value in
@@ -72,12 +76,21 @@ struct AccessCommand: ParsableCommand {
         }
 
         private static func rights(_ answer: AccessExplanation) -> String {
-            guard let action = answer.action else { return answer.actions.isEmpty ? "no rights" : answer.actions.joined(separator: ", ") }
+            let actions = answer.actions.filter { $0 != Action.export.rawValue }
+            guard let action = answer.action else { return actions.isEmpty ? "no rights" : actions.joined(separator: ", ") }
             guard answer.fields.contains(where: { $0.access != "denied" }) else { return "no right to \(action)" }
             return answer.allowsWholeRecords == false ? "\(action), but only to update fields of records" : action
         }
 
         /// The actions that agreements name.
-        enum Action: String, ExpressibleByArgument, CaseIterable { case get, scan, count, watch, export, write, probe }
+        enum Action: String, ExpressibleByArgument, CaseIterable {
+            case get, scan, count, watch, export, write, probe
+
+            /// What the help offers. `export` is still accepted.
+            static let allCases: [Action] = [.get, .scan, .count, .watch, .write, .probe]
+
+            /// The action that the nodes check: `kho export` scans.
+            var deciding: Action { self == .export ? .scan : self }
+        }
     }
 }

@@ -9,6 +9,7 @@ import KhoClient
 import Localization
 import NodeFiles
 import Records
+import Recovery
 import Store
 
 /// `kho disclosure`
@@ -17,7 +18,7 @@ struct DisclosureCommand: ParsableCommand {
         commandName: "disclosure", abstract: "Find out who was shown what.",
         subcommands: [Search.self, Usage.self, Marks.self, Verify.self, RecordLoss.self])
 
-    /// How to reach the nodes. `--key` is a record's here, so the certificate's key has another flag than elsewhere.
+    /// How to reach the nodes. `--key` is a record's here, and never the certificate's.
     struct Nodes: ParsableArguments {
         @Option(
             help: ArgumentHelp("Nodes' administration addresses, HOST[:7402], comma-separated.", valueName: "hosts"))
@@ -157,15 +158,16 @@ struct DisclosureCommand: ParsableCommand {
         }
     }
 
-    /// Takes a day as `kho audit` does.
+    /// Takes a day as `kho audit` does, and says how it was read.
     private static func day(_ text: String?, of option: String) throws(CommandError) -> String? {
         guard text?.contains(":") != true else {
             throw .usage(
                 "\(option) takes a day such as 2026-12-01, without a time", remedy: "kho disclosure search --help")
         }
-        return try TimeOption.moment(text, of: option, isEnd: false).map {
-            CalendarDate(day: LocalDay(at: $0).rawValue).text
-        }
+        guard let time = try TimeOption.moment(text, of: option, isEnd: false) else { return nil }
+        let date = CalendarDate(day: LocalDay(at: time).rawValue)
+        TimeOption.day(date).tell(as: option, isEnd: option == "--until")
+        return date.text
     }
 
     /// `kho disclosure verify`

@@ -121,8 +121,9 @@ struct TokenCommand: ParsableCommand {
                 openssl pkey -in NEW-FILE -pubout
                 The second command prints what the issuer's "keys" take (kho issuer apply).
                 """)
-        @Option(help: ArgumentHelp("Private key to sign with (PEM).", valueName: "file"), completion: .file())
-        var key: String
+        @Option(help: ArgumentHelp("Private key to sign with (PEM); required.", valueName: "file"), completion: .file())
+        var signingKey: String?
+        @OptionGroup var former: FormerKeyOption
         @Option(help: ArgumentHelp("The claim iss, as \"issuer\" of the issuer says.", valueName: "text"))
         var issuer: String
         @Option(help: ArgumentHelp("The claim aud: the service that the token is for.", valueName: "text"))
@@ -136,6 +137,11 @@ struct TokenCommand: ParsableCommand {
         @Option(help: ArgumentHelp("Another claim that the issuer requires; repeatable.", valueName: "name=text"))
         var claim: [String] = []
         @OptionGroup var output: OutputOptions
+
+        /// The file of the signing key.
+        var key: String { signingKey ?? former.key ?? "" }
+
+        func validate() throws { try former.require(signingKey, of: "--signing-key") }
 
         func run() throws {
             let key = try privateKey()
@@ -178,15 +184,17 @@ struct TokenCommand: ParsableCommand {
             do throws(PrivateKey.Failure) { return try PrivateKey(pem: pem) } catch {
                 // openssl overwrites the file of -out without asking.
                 let new = Paths.unusedName(error == .encrypted ? "plain" : "system", ".key")
-                let generate: Message =
-                    "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out \(new), then --key \(new)"
+                let generate: Message = """
+                    openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out \(new), then --signing-key \
+                    \(new)
+                    """
                 switch error {
                 case .unreadable:
                     throw CommandError.certificate("\(key) is not a private key (PEM)", remedy: generate)
                 case .encrypted:
                     throw CommandError.certificate(
                         "\(key) is encrypted with a password",
-                        remedy: "openssl pkey -in \(shell: key) -out \(new), then --key \(new)")
+                        remedy: "openssl pkey -in \(shell: key) -out \(new), then --signing-key \(new)")
                 case .unsupported:
                     throw CommandError.certificate(
                         "\(key) is neither an RSA key of 2,048 to 4,096 bits nor one on the curve P-256",
