@@ -68,6 +68,8 @@ enum Comparison: String {
         case (.fields, "fields"): .exact
         // It depends on who has connected since the start, and certificates are renewed for each run.
         case (.same, "certificateEnd"): .kinds
+        // Which index `kho cluster verify` compares, the current one or a mark, depends on how soon the nodes answer.
+        case (.log, "mark"): .kinds
         // The digest of an agreement covers the times of its stamps.
         case (.report, "seen"): .kinds
         case (.report, _) where ["index", "time", "at", "because", "detail", "summary", "warnings"].contains(name):
