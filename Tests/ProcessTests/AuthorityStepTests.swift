@@ -33,7 +33,7 @@ extension ProcessTests {
         let list = try cluster.run(["principal", "list", "-o", "csv"])
         #expect(list.errors.split(separator: "\n").count { $0.contains("admin.crt expires at") } == 1, "\(list.errors)")
         #expect(list.output.contains(/admin,administrator,.*Z/), "\(list.output)")
-        try await health(says: "your certificate ends: operations/admin in 1 day")
+        try await health(says: "your certificate expires: operations/admin in 1 day")
 
         #expect(try step("ca", "--next").status == 0)
         let early = try step("renew", "--timeout", "6s")
@@ -69,6 +69,6 @@ extension ProcessTests {
         let forced = try step("ca", "--only-new", "--yes")
         #expect(forced.status == 0 && forced.errors.contains("warning: n2 does not answer"), "\(forced.errors)")
         try hand("ca.crt")
-        try await health(says: "none ends within 30 days")
+        try await health(says: "none expires within 30 days")
     }
 }

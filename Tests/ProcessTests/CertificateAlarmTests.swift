@@ -24,6 +24,6 @@ extension ProcessTests {
             try Files.text(node.logFile).split(separator: "\n")
                 .contains { $0.contains("alarm ends") && $0.contains("alarm=CERTIFICATE") }
         }
-        #expect(try health().output.contains("none ends within 30 days"))
+        #expect(try health().output.contains("none expires within 30 days"))
     }
 }

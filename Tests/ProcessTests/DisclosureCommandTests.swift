@@ -146,7 +146,7 @@ extension ProcessTests {
         for node in [first, query] { try cluster.start(node.name) }
         _ = try await succeed("disclosure", "report", year)
         let short = try cluster.run(["disclosure", "report", year, "-o", "json"])
-        #expect([short.errors, short.output].allSatisfy { $0.contains("\(query.name) is no member") }, "\(short)")
+        #expect([short.errors, short.output].allSatisfy { $0.contains("\(query.name) is not a member") }, "\(short)")
         // The caller says which former members were storage nodes, and marks with reads overrule it.
         let answer = ["disclosure", "search", "--person", "NO-2", "--for-person"]
         try await wait(for: "a search", seconds: 40, saying: { "" }) {
@@ -187,6 +187,6 @@ extension ProcessTests {
         let warnings =
             try json(try cluster.run(["disclosure", "verify", "-o", "json"]).output)["warnings"]?.array ?? []
         #expect(warnings.contains { $0["reason"]?.string?.contains("has left with this storage node") == true })
-        #expect(try !cluster.run(["disclosure", "report", year]).errors.contains("\(late.name) is no member"))
+        #expect(try !cluster.run(["disclosure", "report", year]).errors.contains("\(late.name) is not a member"))
     }
 }

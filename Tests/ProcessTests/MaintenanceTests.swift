@@ -99,7 +99,7 @@ extension ProcessTests {
             await load.end("cert \(step.joined(separator: " "))")
         }
         let health = try await supervised.succeed(["cluster", "health"])
-        #expect(health.contains("none ends within 30 days"), "\(health)")
+        #expect(health.contains("none expires within 30 days"), "\(health)")
         try await supervised.succeed(["cluster", "verify", "--quick"])
     }
 }

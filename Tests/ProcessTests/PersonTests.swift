@@ -171,6 +171,6 @@ extension ProcessTests {
         let removed = try cluster.run(search)
         #expect(removed.status == 2 && removed.errors.contains("\(query.name): no node answers for the log"))
         let lacking = try cluster.run(sharing)
-        #expect(lacking.output.contains("\(query.name) is no member"), "\(lacking)")
+        #expect(lacking.output.contains("\(query.name) is not a member"), "\(lacking)")
     }
 }

@@ -65,7 +65,7 @@ extension ProcessTests {
         let health = try await world.run(["cluster", "health"])
         #expect(health.status == 2)
         #expect(health.output.contains("TOKENS (issuer \(DemoGateway.issuer), rule 5)"), "\(health.output)")
-        #expect(health.output.contains("one of issuer \(DemoGateway.issuer) ends in 21 days"), "\(health.output)")
+        #expect(health.output.contains("one of issuer \(DemoGateway.issuer) expires in 21 days"), "\(health.output)")
         // The alarm ends with the node's process, or by itself later than other tests want to wait.
         for node in world.cluster.queryNodes { world.cluster.kill(node.name) }
     }

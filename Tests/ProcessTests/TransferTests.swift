@@ -81,7 +81,7 @@ extension ProcessTests {
         try #require(Files.exists(file + ".kho-import"), "the import was over before it was killed")
         let resumed = try await world.run(arguments + ["--resume"], as: DemoCatalogue.publisher.identity, seconds: 60)
         #expect(resumed.status == 0, "\(resumed.errors)")
-        #expect(resumed.errors.contains("continuing behind line"))
+        #expect(resumed.errors.contains("continuing after line"))
         #expect(resumed.output.contains("\"written\": \(count)"), "\(resumed.output)")
         #expect(!Files.exists(file + ".kho-import"))
         let client = try world.client(DemoCatalogue.publisher.identity)

@@ -205,7 +205,7 @@ private struct TOMLParser {
         }
         let digits = word.replacing("_", with: "")
         if let number = Int64(digits), !word.hasPrefix("_"), !word.hasSuffix("_") { return .integer(number) }
-        throw error("\(word) is no value: a text stands in \"quotation marks\", a number has digits only")
+        throw error("\(word) is not a value: text needs \"quotation marks\", a number has digits only")
     }
 
     private mutating func array(depth: Int) throws(ConfigurationError) -> [TOMLFile.Value] {
@@ -216,10 +216,10 @@ private struct TOMLParser {
         while true {
             skipBlanksAndLines()
             if current == UInt8(ascii: "]") { break }
-            guard current != nil else { throw error("the array has no end", at: start) }
+            guard current != nil else { throw error("the array has no closing ]", at: start) }
             values.append(try value(depth: depth + 1))
             skipBlanksAndLines()
-            guard current != nil else { throw error("the array has no end", at: start) }
+            guard current != nil else { throw error("the array has no closing ]", at: start) }
             if current == UInt8(ascii: ",") {
                 position += 1
             } else if current != UInt8(ascii: "]") {
@@ -246,11 +246,11 @@ private struct TOMLParser {
                 out.append(byte)
             }
         }
-        throw error("the string has no end")
+        throw error("the string has no closing quotation mark")
     }
 
     private mutating func escape(into out: inout [UInt8]) throws(ConfigurationError) {
-        guard let byte = current else { throw error("the string has no end") }
+        guard let byte = current else { throw error("the string has no closing quotation mark") }
         position += 1
         switch byte {
         case UInt8(ascii: "n"): out.append(0x0A)

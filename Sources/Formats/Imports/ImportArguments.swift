@@ -36,7 +36,7 @@ package struct ImportArguments: Equatable, Sendable {
     package mutating func set(_ name: String, _ text: String) throws(Fault) {
         let option = Option(name: name, text: text)
         guard given.insert(name).inserted || Self.repeatable.contains(name) else {
-            throw option.fault("is there twice")
+            throw option.fault("is given twice")
         }
         switch name {
         case "dry-run": isDryRun = try option.truth()
@@ -74,7 +74,7 @@ package struct ImportArguments: Equatable, Sendable {
             try option.add(to: &hints.digits, "is from 1 to 64") { text in
                 Int(text).flatMap { (1...64).contains($0) ? $0 : nil }
             }
-        default: throw option.fault("is no option of an import")
+        default: throw option.fault("is not an option of an import")
         }
     }
 

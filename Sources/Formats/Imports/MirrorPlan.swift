@@ -40,7 +40,7 @@ package struct MirrorPlan: Sendable {
     /// The keys of the surplus, as an array of texts.
     package var keys: Document { .array(surplus.map { .string($0.text) }) }
 
-    private static let needsAll = "only who sees every field of every record can mirror a file"
+    private static let needsAll = "only a caller that sees every field of every record can mirror a file"
 
     /// Removes the surplus, except for records that have changed meanwhile. Returns how many were removed.
     ///

@@ -75,7 +75,7 @@ struct ConditionLexer {
         case UInt8(ascii: "<"): _ = take(ascii: "=") || take(ascii: ">")
         case UInt8(ascii: ">"), UInt8(ascii: "!"): _ = take(ascii: "=")
         case UInt8(ascii: "="), UInt8(ascii: "("), UInt8(ascii: ")"), UInt8(ascii: ","): break
-        default: throw ConditionError(position: start, message: "a character that has no place here")
+        default: throw ConditionError(position: start, message: "unexpected character")
         }
         return .symbol(string(from: start))
     }

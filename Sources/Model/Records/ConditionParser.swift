@@ -191,7 +191,7 @@ struct ConditionParser {
     /// What follows BETWEEN.
     private mutating func bounds(of field: FieldDefinition) throws(ConditionError) -> Condition.Node {
         guard field.kind != .list else { throw fail("a list cannot be compared") }
-        guard field.kind != .bool else { throw fail("truth values have no order") }
+        guard field.kind != .bool else { throw fail("booleans have no order") }
         try count()
         let low = try operand(field)
         guard take(word: "AND") else { throw fail("expected AND between the two bounds") }
@@ -258,7 +258,7 @@ struct ConditionParser {
         }
         for (symbol, comparison) in Self.symbols where take(symbol: symbol) {
             guard field.kind != .list else { throw fail("a list cannot be compared") }
-            if field.kind == .bool, comparison != .equal, comparison != .notEqual { throw fail("truth values have no order") }
+            if field.kind == .bool, comparison != .equal, comparison != .notEqual { throw fail("booleans have no order") }
             return .compare(field.id, comparison, try operand(field))
         }
         throw fail("expected a comparison")
@@ -276,7 +276,7 @@ struct ConditionParser {
     }
 
     private func expectString(_ field: FieldDefinition) throws(ConditionError) {
-        guard field.kind == .string else { throw fail("only a string has a beginning") }
+        guard field.kind == .string else { throw fail("only a string can match a prefix") }
     }
 
     mutating func operand(_ field: FieldDefinition) throws(ConditionError) -> Condition.Operand {

@@ -57,12 +57,12 @@ struct IssuerExplanation {
         case let .success(end): .passed(.time, "good until \(time(end)), \(Limits.tokenLeewaySeconds) s after exp")
         case .failure(.noEnd):
             .refused(
-                .time, "exp \(said("exp")), which is no time in seconds since 1970",
-                "have the issuer give tokens an end")
+                .time, "exp \(said("exp")), but must be a time in seconds since 1970",
+                "have the issuer give tokens an expiry time")
         case .failure(.ended):
             .refused(
                 .time, "it ended at \(claimed("exp")), and it is \(now)",
-                "take a new token; if this is one, compare the clocks of issuer and nodes")
+                "get a new token; if this one is new, compare the clocks of issuer and nodes")
         case .failure(.tooLong):
             .refused(
                 .time, "it ends at \(claimed("exp")), and \(issuer.code) allows \(lifetime) from now",
@@ -72,7 +72,7 @@ struct IssuerExplanation {
                 .time, "it begins at \(claimed("nbf")), and it is \(now)", "compare the clocks of issuer and nodes")
         case .failure(.noBeginning):
             .refused(
-                .time, "nbf \(said("nbf")), which is no time in seconds since 1970",
+                .time, "nbf \(said("nbf")), but must be a time in seconds since 1970",
                 "have the issuer write a time or leave nbf out")
         }
     }
@@ -95,7 +95,7 @@ struct IssuerExplanation {
             .require,
             unmet.map { "\($0.claim) \(said($0.claim)), and must be or hold \(any($0.values))" }.joined(
                 separator: "; "),
-            "a token for another service is none for this one; if it is for this one, correct \"require\" of \(issuer.code)"
+            "a token for another service is not valid here; if it is for this one, correct \"require\" of \(issuer.code)"
         )
     }
 
@@ -150,7 +150,7 @@ struct IssuerExplanation {
         guard let named else {
             return (
                 .refused(
-                    .consumer, "\(origin) a principal that there is not", "correct \"principal\" of \(issuer.code)"),
+                    .consumer, "\(origin) an unknown principal", "correct \"principal\" of \(issuer.code)"),
                 nil
             )
         }

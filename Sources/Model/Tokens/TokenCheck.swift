@@ -40,7 +40,7 @@ package struct TokenCheck: Equatable, Sendable {
         do throws(SignedToken.Fault) { parts = try SignedToken(token) } catch {
             findings = [Self.form(error)]
             findings += TokenRule.allCases.dropFirst().map {
-                Finding(rule: $0, outcome: .notChecked, text: "the text is no token")
+                Finding(rule: $0, outcome: .notChecked, text: "the text is not a token")
             }
             return
         }
@@ -61,7 +61,7 @@ package struct TokenCheck: Equatable, Sendable {
 
     private static func form(_ fault: SignedToken.Fault) -> Finding {
         let alone =
-            "the file must hold the token alone, as it stands in the header: no \"Bearer\", no quotation marks, no second line"
+            "the file must hold the token alone, as it is in the header: no \"Bearer\", no quotation marks, no second line"
         return switch fault {
         case let .tooLong(bytes):
             .refused(
@@ -69,7 +69,7 @@ package struct TokenCheck: Equatable, Sendable {
                 "have the issuer leave out claims that nobody here needs, such as roles")
         case .parts(1):
             .refused(
-                .form, "it has no points between header, claims and signature",
+                .form, "it has no dots between header, claims and signature",
                 "have the issuer send signed tokens (JWT) rather than opaque ones; \(alone)")
         case .parts(5):
             .refused(

@@ -40,7 +40,7 @@ package enum NodeError: WriteError, CustomStringConvertible {
         case let .damaged(path, what): "\(path) is damaged: \(what)"
         case let .foreignDirectory(path, says, expected): "\(path) is the data directory of \(says), not of \(expected)"
         case let .inUse(path): "\(path) is in use by another khod"
-        case let .noDirectory(path): "\(path) is no node's data directory"
+        case let .noDirectory(path): "\(path) is not the data directory of a node"
         case let .recovering(path): "kho node recover was interrupted in \(path)"
         case let .restoring(path): "kho node restore was interrupted in \(path)"
         case let .networkFileSystem(path, name): "\(path) is on a network file system (\(name)), where file locks and memory maps are not reliable"

@@ -50,7 +50,7 @@ package struct SealedReader {
         let prefix = try source(4)
         guard prefix.count == 4 else { throw .cut(at: offset + UInt64(prefix.count)) }
         let length = prefix.reduce(0) { $0 << 8 | Int($1) }
-        guard length >= AESGCM.tagBytes, length <= BackupFormat.frameBytesMax else { throw .altered(frame: frame, what: "\(length) bytes are no frame's") }
+        guard length >= AESGCM.tagBytes, length <= BackupFormat.frameBytesMax else { throw .altered(frame: frame, what: "\(length) bytes is not a valid frame size") }
         let sealed = try source(length)
         guard sealed.count == length else { throw .cut(at: offset + 4 + UInt64(sealed.count)) }
         return (sealed, UInt64(4 + length))
@@ -68,7 +68,7 @@ package struct SealedReader {
             return chunk
         }
         guard let plain = BackupFormat.open(sealed, .end, frames, key: key, head: head) else { throw .altered(frame: frames, what: "it does not open with the file's key") }
-        guard plain.count == 8, plain.reduce(UInt64(0), { $0 << 8 | UInt64($1) }) == chunks else { throw .altered(frame: frames, what: "it says another number of chunks") }
+        guard plain.count == 8, plain.reduce(UInt64(0), { $0 << 8 | UInt64($1) }) == chunks else { throw .altered(frame: frames, what: "it has another number of chunks") }
         offset += read
         guard try source(1).isEmpty else { throw .trailing(at: offset) }
         isAtEnd = true

@@ -110,14 +110,14 @@ package final class SnapshotSource: @unchecked Sendable {
     /// is given up when half of the room that there was is gone, and when the map has become fuller.
     package var obstacle: String? {
         guard let store else { return nil }
-        if !store.isInForce(self) { return "another node's state took the place of the one that it was of" }
+        if !store.isInForce(self) { return "another node's state replaced the state that was being copied" }
         // After a rewrite nobody writes to its file.
         guard store.open.generation === generation else { return nil }
         if store.images.isOutgrown(self) { return "the node is catching up with the build of an index, which would grow the state's file" }
         // As long as it is no older than the checkpoint it keeps nothing that the checkpoint does not.
         let isOldest = reader.transaction.id < generation.pinnedTransaction
         guard store.roomForImages < roomAtFirst / 2 || isOldest && store.fullness > fullnessAtFirst else { return nil }
-        return "much of the room that the state's file had is gone, and the image keeps it from being used again"
+        return "the state's file has lost much of its free space, which cannot be reused during the copy"
     }
 
     /// The next chunk, of about `Limits.snapshotChunkBytes`; nil after the last.

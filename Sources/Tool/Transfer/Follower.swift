@@ -141,6 +141,7 @@ package struct Follower {
 
     /// Replaces the client by one that has checked which clusters answer, as every command does at its start.
     private mutating func connect() async throws(CommandError) {
+        access = try access.forRecords()
         // `kho context use` is not meant for a command that runs already.
         access.contextName = try access.settings().context
         let new = try await access.client()

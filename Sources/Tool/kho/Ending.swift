@@ -25,6 +25,7 @@ enum Ending {
         guard code == .validationFailure else { return failure(.bug("\(error)")) }
         if let unknown = UnknownCommand.error(in: words) { return failure(unknown) }
         let message = Kho.message(for: error).split(separator: "\n").joined(separator: " ")
+        if let misplaced = MisplacedArguments(words)?.error(.relayed(message)) { return failure(misplaced) }
         return failure(.usage(.relayed(message), remedy: .verbatim(help(Kho.fullMessage(for: error)))))
     }
 
@@ -32,7 +33,7 @@ enum Ending {
     private static func page(_ error: any Error, _ words: [String], _ localization: Localization) -> String {
         let page = Kho.fullMessage(for: error, columns: HelpPage.unwrapped)
         guard HelpPage.isPage(page) else { return page }
-        let shown = words.contains("--help-hidden") ? page : HelpLayout.arranged(page)
+        let shown = words.contains("--help-hidden") ? HelpExamples.added(to: page) : HelpLayout.arranged(page)
         return HelpPage(localization, columns: Terminal.current().columns).translated(shown)
     }
 

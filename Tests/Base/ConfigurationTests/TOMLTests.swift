@@ -50,16 +50,16 @@ import Testing
         ("a.b = 1\n[a]\nb = 2\n", "f.toml:3: a.b was given in line 1 already"), ("[[t]]\n", "f.toml:1: arrays of tables are not used here"),
         ("a = {b = 1}\n", "f.toml:1: inline tables are not used here; write a [table]"), ("\na 1\n", "f.toml:2: expected = after the key a"),
         ("a =\n", "f.toml:1: expected a value"), ("a = 1 2\n", "f.toml:1: expected the end of the line"),
-        ("a = yes\n", "f.toml:1: yes is no value: a text stands in \"quotation marks\", a number has digits only"),
-        ("a = 1.5\n", "f.toml:1: 1.5 is no value: a text stands in \"quotation marks\", a number has digits only"),
-        ("a = 1979-05-27\n", "f.toml:1: 1979-05-27 is no value: a text stands in \"quotation marks\", a number has digits only"),
-        ("a = _1\n", "f.toml:1: _1 is no value: a text stands in \"quotation marks\", a number has digits only"),
-        ("a = \"x\nb = 1\n", "f.toml:1: the string has no end"), ("a = \"\"\"x\"\"\"\n", "f.toml:1: strings of several lines are not used here"),
+        ("a = yes\n", "f.toml:1: yes is not a value: text needs \"quotation marks\", a number has digits only"),
+        ("a = 1.5\n", "f.toml:1: 1.5 is not a value: text needs \"quotation marks\", a number has digits only"),
+        ("a = 1979-05-27\n", "f.toml:1: 1979-05-27 is not a value: text needs \"quotation marks\", a number has digits only"),
+        ("a = _1\n", "f.toml:1: _1 is not a value: text needs \"quotation marks\", a number has digits only"),
+        ("a = \"x\nb = 1\n", "f.toml:1: the string has no closing quotation mark"), ("a = \"\"\"x\"\"\"\n", "f.toml:1: strings of several lines are not used here"),
         ("a = \"\\q\"\n", "f.toml:1: unknown escape \\q"), ("a = \"\\ud800\"\n", "f.toml:1: expected 4 hexadecimal digits of a character"),
-        ("a = \"\u{1}\"\n", "f.toml:1: a control character in a string"), ("a = [1\n\n", "f.toml:1: the array has no end"),
+        ("a = \"\u{1}\"\n", "f.toml:1: a control character in a string"), ("a = [1\n\n", "f.toml:1: the array has no closing ]"),
         ("a = [1 2]\n", "f.toml:1: expected , or ] in the array"), ("[t\n", "f.toml:1: expected ] after the table's name"),
         ("= 1\n", "f.toml:1: expected a key, as name = value, or a table, as [name]"), ("a = [[[[[1]]]]]\n", "f.toml:1: arrays are nested too deeply"),
-        ("a = \"x\\", "f.toml:1: the string has no end"),
+        ("a = \"x\\", "f.toml:1: the string has no closing quotation mark"),
     ])
     func mistakesHaveTheirLine(text: String, message: String) {
         do {

@@ -45,7 +45,8 @@ import Testing
         "n1, n2 do not trust the new authority yet: copy ca.crt there", "query nodes: q1, q2", "no node leads",
         "n3 does not use its new files: /etc/kho/n3.crt: the TLS library refuses it: BAD_KEY",
         "2 of 3 voters answer, 2 are needed", "3 nodes compared at log index 1,200", "n1 (Connection refused)",
-        "the authority ends: " + (1...12).map { "n\($0) in \($0) days" }.joined(separator: ", ") + "; kho cert renew",
+        "the authority expires: " + (1...12).map { "n\($0) in \($0) days" }.joined(separator: ", ")
+            + "; kho cert renew",
     ]
 
     @Test(arguments: findings) func joinedFindingsAreTranslatedEachByItself(_ first: String) throws {

@@ -7,7 +7,7 @@ extension Advice {
             "is more than a thousand", "ma,a,b\nA,2.000,2.5\n",
             ["--decimal a=comma": "A 2000.0 2.5", "--decimal a=point": "A 2.0 2.5"]),
         read(
-            "mend one", "ma;a;b\nA;1.5;1.125\nB;2,5;3.5\n",
+            "correct one", "ma;a;b\nA;1.5;1.125\nB;2,5;3.5\n",
             ["--decimal a=point": "A 1.5 1.125; !", "--decimal a=comma": "!; B 2.5 3.5"]),
         read("of other columns", "ma;a;b\nA;2,5;1.125\n", ["--decimal b=point": "A 2.5 1.125"]),
         read("between thousands", "ma;a\nA;950\nB;1.250\n", ["--decimal <point>": "A 950.0; B 1.25"]),
@@ -35,7 +35,7 @@ extension Advice {
                 "if the day does", "ma,ngay\nA,3/4/2026\n",
                 ["--dates dmy": "A 2026-04-03", "--dates mdy": "A 2026-03-04"]),
             read(
-                "mend one", "ma,ngay,han\nA,25/12/2026,25/11/2026\nB,12/26/2026,03/04/2026\n",
+                "correct one", "ma,ngay,han\nA,25/12/2026,25/11/2026\nB,12/26/2026,03/04/2026\n",
                 ["--dates ngay=dmy": "A 2026-12-25 2026-11-25; !", "--dates ngay=mdy": "!; B 2026-12-26 2026-04-03"]),
             read(
                 "compare this line", "ma,ngay\nA,4/3/2026\nB,25/03/2026\n",
@@ -69,7 +69,7 @@ extension Advice {
             read("keys of 4 to 5", "ma,xa\n7687,7\n17210,8\n", ["--digits ma=5": "07687 7; 17210 8"]),
             read("apostrophe as part", "ma,xa\nA,'012\nB,'00123\n", ["--digits xa=3": "A 012; B 00123"]),
             Advice(
-                says: "fills them up", target: .dataset(digits: 5), file: Array("ma,xa\n7687,7\n".utf8),
+                says: "adds the missing zeros", target: .dataset(digits: 5), file: Array("ma,xa\n7687,7\n".utf8),
                 ways: ["--digits ma=5": "07687 7"]),
             Advice(
                 says: "none is missing", target: .dataset(digits: 12), file: Array("ma,xa\n120000002,7\n".utf8),

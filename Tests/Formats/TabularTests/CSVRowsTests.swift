@@ -47,7 +47,7 @@ import Testing
             "a,b\nc\"d,e\n", 2,
             "a quotation mark inside an unquoted cell; put the cell in quotation marks and double this one"
         ),
-        ("a\n\"b\"c\n", 2, "text behind the closing quotation mark of cell 1; a mark inside is written twice"),
+        ("a\n\"b\"c\n", 2, "text after the closing quotation mark of cell 1; a mark inside is written twice"),
         ("a\nbé,\"c\nd\n", 2, "the quotation mark that opens cell 2 is never closed"),
         ("a\rb\n", 1, "a carriage return without a line feed"),
     ])

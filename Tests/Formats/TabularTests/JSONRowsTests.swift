@@ -47,6 +47,21 @@ import Testing
     @Test func aRecordWithoutEndIsRefused() {
         let text = String(repeating: "1", count: InputLimits.lineBytes + 1)
         #expect(throws: FileRefusal("the record has more than 4 MiB", line: 1)) { try read(text, .lines) }
-        #expect(throws: FileRefusal("the object is not closed, or a string in it", line: 2)) { try read("[\n{\"k\":") }
+        let refusal = #expect(throws: FileRefusal.self) { try read("[\n{\"k\":") }
+        #expect(refusal?.line == 2 && refusal?.message.hasPrefix("the file ends inside an object") == true)
+    }
+
+    /// Wherever a file is cut, the refusal says so, also after a second list.
+    @Test func aCutFileIsCalledCutOff() {
+        let start = #"{"data":["#
+        let text = start + #"{"k":"a"},{"k":"b"}],"more":[{"k":"c"}]}"#
+        let layout = JSONRows.Layout.list(.init(start: start.count, depth: 1))
+        for count in start.count..<text.count {
+            let refusal = #expect(throws: FileRefusal.self) { try read(String(text.prefix(count)), layout) }
+            #expect(refusal?.message.contains("cut off") == true, "\(count)")
+            #expect(refusal?.remedy != nil)
+        }
+        let refusal = #expect(throws: FileRefusal.self) { try read(text, layout) }
+        #expect(refusal?.message == "there is unexpected text after the list of records")
     }
 }

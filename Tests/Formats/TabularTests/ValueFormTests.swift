@@ -53,7 +53,7 @@ import Testing
     @Test func anImportDropsNoLetterUnnoticed() throws {
         let run = try run("so", ["Đ1", "12Đ", "12đ"], .dataset())
         #expect(run.values == records(["!", "!", "12"]))
-        #expect(run.says("the letter đ as the sign of the currency in column \"so\" (first in line 4)"))
+        #expect(run.says("the letter đ as the currency symbol in column \"so\" (first in line 4)"))
     }
 
     @Test(arguments: [

@@ -40,7 +40,7 @@ import Testing
             #"<row r="1"><c r="AAAAAAAAAAAAAA1"/></row>"#,
         ]
         for row in rows {
-            #expect(Made(row).refusal()?.message.hasSuffix("out of order or there twice") == true, "\(row)")
+            #expect(Made(row).refusal()?.message.hasSuffix("out of order or repeated") == true, "\(row)")
         }
         #expect(Made("<row><c><v>1</v><v>2</v></c></row>").refusal()?.message == "a cell has two values")
     }
@@ -78,7 +78,7 @@ import Testing
             ] {
                 var made = Made("<row><c><v>1</v></c></row>")
                 made[part] = type + made[part]
-                #expect(made.refusal()?.message.contains("declares a type of document") == true, "\(part): \(type)")
+                #expect(made.refusal()?.message.contains("has a DOCTYPE") == true, "\(part): \(type)")
             }
         }
         #expect(Made("<row><c><v>&b;</v></c></row>").refusal()?.message.contains("entity") == true)
@@ -150,9 +150,9 @@ import Testing
         made["_rels/.rels"] = Made.relationships([("officeDocument", "xl/workbook.bin")])
         #expect(made.refusal()?.message == "this is a binary workbook (.xlsb)")
         made["_rels/.rels"] = Made.relationships([("officeDocument", "word/document.xml")])
-        #expect(made.refusal()?.message.hasPrefix("this is no workbook") == true)
+        #expect(made.refusal()?.message.hasPrefix("this is a ZIP file, but not") == true)
         made["word/document.xml"] = "<document/>"
-        #expect(made.refusal()?.message.hasPrefix("this is no workbook") == true)
+        #expect(made.refusal()?.message.hasPrefix("this is a ZIP file, but not") == true)
     }
 
     /// Bytes of the container and of its parts that anything may have changed: rows or a refusal, and an end.

@@ -85,7 +85,7 @@ import Testing
     @Test func allRecordsAreReachedFromTheDatasetsPageAndOnlyTheLastTableEnds() async throws {
         let pages = try await Visitor(served).walk(from: "/mo/en/datasets/shops", by: "Next page")
         #expect(pages.map(\.keys.count) == [20, 50, 50] && pages.flatMap(\.keys) == Self.shops)
-        #expect(pages.map { $0.text.contains("The table goes on.") } == [true, true, false])
+        #expect(pages.map { $0.text.contains("The table continues.") } == [true, true, false])
         #expect(pages.map { $0.text.contains("End of the table.") } == [false, false, true])
         #expect(pages[1].text.contains("Records 21–70 of 120") && pages[1].text.contains("Xã 9 c9"))
         let waysBack = pages.map { $0.links.filter { $0.text == "First page" }.map(\.target) }

@@ -100,7 +100,7 @@ import Testing
         let code = try world.propose()
         try world.act(.approve, ["code": code])
         #expect(try world.file(code, ["state": "proposed"]).notes.first?.reason.hasSuffix("-o yaml") == true)
-        let late = "the agreement is no proposal any more: its state is approved; to end it, revoke it"
+        let late = "the agreement is no longer a proposal: its state is approved; to end it, revoke it"
         #expect(world.error(.refuse, ["code": code, "reason": "r"]) == .refused(.init(path: "code", message: late)))
         try world.act(.suspend, ["code": code])
         #expect(try world.file(code, ["state": "approved"]).notes.first?.reason.hasSuffix("--reference NUMBER") == true)

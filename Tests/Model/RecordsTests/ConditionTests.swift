@@ -146,9 +146,9 @@ import Testing
         ("capital =", 9, "expected a value"), ("district = 219", 11, "expected a string in quotation marks"),
         ("district = '219", 11, "a text without its closing '"), ("(capital = 1", 12, "expected )"),
         ("capital = 1 capital = 2", 12, "expected AND, OR or the end"), ("licence_date = '2023-02-29'", 15, "expected a date as YYYY-MM-DD"),
-        ("open < true", 7, "truth values have no order"), ("name LIKE '%a%'", 10, "LIKE takes a text that ends in its only %"),
+        ("open < true", 7, "booleans have no order"), ("name LIKE '%a%'", 10, "LIKE takes a text that ends in its only %"),
         ("capital = 99999999999999999999", 10, "expected a whole number of 64 bits"), ("", 0, "expected a field's name"),
-        ("capital ; 1", 8, "a character that has no place here"),
+        ("capital ; 1", 8, "unexpected character"),
     ])
     func errorsSayWhere(_ text: String, _ position: Int, _ message: String) {
         #expect(throws: ConditionError(position: position, message: message)) { try parse(text) }

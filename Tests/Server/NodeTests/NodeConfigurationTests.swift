@@ -123,7 +123,7 @@ import Testing
         (added("storage.map_size = \"1 MiB\"\n"), "khod.toml:5: storage.map_size must be from 16 MiB to 16 TiB"),
         (added("log.level = \"verbose\"\n"), "khod.toml:5: log.level must be one of trace, debug, info, notice, warning, error, not \"verbose\""),
         (added("consensus.heartbeat_ticks = 6\n"),
-            "khod.toml:5: election_ticks must be at least twice heartbeat_ticks, or followers lose patience with a healthy leader"),
+            "khod.toml:5: election_ticks must be at least twice heartbeat_ticks, or followers start elections against a healthy leader"),
         (added("consensus.tick_milliseconds = 0\n"), "khod.toml:5: consensus.tick_milliseconds must be from 1 to 1000, not 0"),
         (storage.replacing("\"n1\"", with: "\"N 1\""),
             "khod.toml:2: name must have lower-case letters a–z, digits, '-', '_' and '.' only, at most 200 of them"),

@@ -107,7 +107,7 @@ struct BackupFileTests {
         let key = BackupKey()
         var file = Self.file(key: key)
         file.replaceSubrange(BackupFormat.headBytes..<BackupFormat.headBytes + 4, with: [0xFF, 0xFF, 0xFF, 0xFF])
-        #expect(throws: BackupError.altered(frame: 0, what: "4294967295 bytes are no frame's")) { try Self.read(file, key: key) }
+        #expect(throws: BackupError.altered(frame: 0, what: "4294967295 bytes is not a valid frame size")) { try Self.read(file, key: key) }
     }
 
     @Test func aKeyIsSixtyFourDigits() throws {

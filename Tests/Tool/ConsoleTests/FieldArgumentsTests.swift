@@ -14,6 +14,32 @@ import Testing
         #expect(values.count == 1 && values.first?.1 == .string("\u{301}=x"))
     }
 
+    @Test(
+        arguments: [
+            (["name=Quán", "Sen", "Hồng", "commune=x"], "needs quotation marks", "name='Quán Sen Hồng'"),
+            (["name=", "An"], "needs quotation marks", "name=An"),
+            (["name=An", "commune"], "is not FIELD=VALUE", "commune=VALUE, or --null commune"),
+            (["Quán Sen"], "is not FIELD=VALUE", "FIELD='Quán Sen'"),
+            ([#"{"name":"An"}"#], "is not FIELD=VALUE", #"--json '{"name":"An"}'"#),
+            (["comune=x"], "did you mean \"commune\"?", "repeat the command with field commune"),
+            (["telephone=1"], "unknown field \"telephone\"", "use one of these fields"),
+            (["id=1"], "is the key, not a field", "leave it out"),
+            (["name=An"], "1 value is invalid", "add commune=VALUE to the command"),
+        ] as [([String], String, String)])
+    func aMistakeIsAnsweredWithWhatWorks(_ words: [String], _ cause: String, _ remedy: String) {
+        let schema = Schema(
+            version: 1,
+            fields: [
+                .init(id: FieldID(1), name: "name", kind: .string),
+                .init(id: FieldID(2), name: "commune", kind: .string, required: true),
+            ])
+        let error = #expect(throws: CommandError.self) {
+            try FieldArguments(words: words).values(schema, keyName: "id", complete: true)
+        }
+        #expect(error?.message.description.hasSuffix(cause) == true)
+        #expect(error?.remedy?.description.hasPrefix(remedy) == true)
+    }
+
     /// A value is taken as Kho prints it, otherwise as people write it, and never guessed.
     @Test(
         arguments: [

@@ -90,9 +90,9 @@ import Testing
         #expect(check.holds && check.warns)
         #expect(
             check.finding.split(separator: "; kho cert renew") == [
-                "your certificate ends: ops/admin in 2 days",
-                "; administrators' certificates end: ops/second in 5 days",
-                "; clients' certificates end: a/late has ended, a/shortened in 1 day",
+                "your certificate expires: ops/admin in 2 days",
+                "; administrators' certificates expire: ops/second in 5 days",
+                "; clients' certificates expire: a/late has ended, a/shortened in 1 day",
                 "; copy the new files if they are renewed already",
             ])
     }

@@ -79,8 +79,8 @@ import Testing
         #expect(
             look.healthReport.rendered(.table).split(separator: "\n").suffix(11) == [
                 "alarms        no    q2 TOKENS (issuer lgsp, rule 5)", "versions      yes   0.1.0",
-                "keys          warn  one of issuer lgsp ends in 21 days, one of issuer sso ends in 1 day, all of issuer old have ended: register the next one beside it (kho issuer apply)",
-                "certificates  yes   none ends within 30 days",
+                "keys          warn  one of issuer lgsp expires in 21 days, one of issuer sso expires in 1 day, all of issuer old have expired: register the next one beside it (kho issuer apply)",
+                "certificates  yes   none expires within 30 days",
                 "space         yes   no state and no disk is 80 % full", "upgrade       yes   level 0",
                 "clients       yes   query nodes: q2", "maintenance   yes   no node is drained",
                 "backup        yes   unknown: s1 runs an older release",

@@ -263,7 +263,7 @@ struct CellReader {
                 throw .expected("a year of four digits (--dates \(value) takes two as 1930 to 2029)")
             }
             throw Failure(
-                .schema(.wrongKind), "there is no such day, or its parts stand in another order than in other rows")
+                .schema(.wrongKind), "there is no such day, or its parts are in another order than in other rows")
         }
         guard kind == .timestamp else {
             guard moment.time?.milliseconds ?? 0 == 0 else {

@@ -28,7 +28,7 @@ struct KeyParts {
             let target = known.target(of: column)
             guard target.isNamed || !known.isAmbiguous(column) else {
                 throw FileRefusal(
-                    "two fields of the dataset are called so", column: column,
+                    "two fields of the dataset have this name", column: column,
                     remedy: "\(option: "key-from") takes names of fields")
             }
             // Typed without accents, it names a heading with any.

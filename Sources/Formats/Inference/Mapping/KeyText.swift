@@ -78,7 +78,7 @@ package struct KeyText: Sendable {
         }
         if !reading.isExact {
             if string.unicodeScalars.contains(where: \.isHidden) {
-                throw Failure(rule: .hiddenCharacter, message: "the key has characters inside that nobody sees")
+                throw Failure(rule: .hiddenCharacter, message: "the key contains invisible characters")
             }
             if string.utf8.count < digits, string.utf8.allSatisfy({ $0 &- 0x30 < 10 }) {
                 string = String(repeating: "0", count: digits - string.utf8.count) + string

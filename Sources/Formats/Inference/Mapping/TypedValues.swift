@@ -56,7 +56,7 @@ package enum TypedValues {
     private static func ambiguous(number text: UnsafeRawBufferPointer) -> Failure {
         let readings = [DecimalSign.point, .comma].map { JSONNumber.plain(NumberText.plain(text, $0)) ?? "" }
         return Failure(
-            message: "the sign before three digits may group thousands: write \(readings[0]) or \(readings[1])")
+            message: "the separator before three digits may group thousands: write \(readings[0]) or \(readings[1])")
     }
 
     /// The members of an object of JSON, each with its value or what is wrong with that.

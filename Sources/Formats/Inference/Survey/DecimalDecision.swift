@@ -45,7 +45,7 @@ struct DecimalDecision {
                 throw FileRefusal(
                     "line \(point) has a decimal point, and line \(comma) a decimal comma", column: columns[index].name,
                     line: max(point, comma),
-                    remedy: "mend one of them, or \(option: "decimal", first) or \(option: "decimal", second)")
+                    remedy: "correct one of them, or \(option: "decimal", first) or \(option: "decimal", second)")
             }
         }
         for (index, field) in open {

@@ -194,7 +194,7 @@ struct LayoutSearch {
         guard best.width == 1 || given.count(where: { ($0.fitting, $0.width) == (best.fitting, best.width) }) == 1
         else {
             throw FileRefusal(
-                "two signs give the rows equally many cells",
+                "two separators give the rows the same number of cells",
                 remedy:
                     "\(option: "separator", "semicolon") or \(option: "separator", "comma"), whichever separates them")
         }

@@ -107,13 +107,13 @@ struct ReadingDecision {
         }
         guard !survey.names.isAmbiguous(name) else {
             throw FileRefusal(
-                "two fields of the dataset are called so", column: name,
+                "two fields of the dataset have this name", column: name,
                 remedy: "name the one that is meant in the header")
         }
         if let several = survey.unknownColumns { throw several }
         throw FileRefusal(
             "the dataset has no field \"\(name)\"\(survey.hint(name))", column: name,
-            remedy: "\(option: "ignore", name) leaves the column out")
+            remedy: survey.requiredFieldAdvice(unknown: [name]) ?? "\(option: "ignore", name) leaves the column out")
     }
 
     // MARK: What is said
@@ -219,7 +219,7 @@ struct ReadingDecision {
                 throw FileRefusal(
                     "line \(day) has the day first, and line \(month) the month", column: columns[index].name,
                     line: max(day, month),
-                    remedy: "mend one of them, or \(option: "dates", dmy) or \(option: "dates", mdy)")
+                    remedy: "correct one of them, or \(option: "dates", dmy) or \(option: "dates", mdy)")
             }
         }
         for index in open {

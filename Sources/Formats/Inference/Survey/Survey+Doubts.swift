@@ -41,7 +41,7 @@ extension Survey {
             ("JSON numbers like 500.000 as 500", found.groupedLine),
             ("dates of 1905 that may be years alone", found.yearLine),
             ("years of two digits as 1930 to 2029", takesShortYears ? found.moments.shortYearLine : 0),
-            ("the letter đ as the sign of the currency", letterLine),
+            ("the letter đ as the currency symbol", letterLine),
             ("question marks that may be lost letters", LetterCheck(survey: self).lostLine(in: found)),
         ]
         let doubts: [OptionText] = findings.filter { $0.line > 0 }.map {

@@ -330,7 +330,21 @@ extension Survey {
         let meant = unknown.lazy.map(hint).first { !$0.isEmpty } ?? ""
         return FileRefusal(
             "the dataset has none of the fields \(listed)\(meant)",
-            remedy: "\(options: unknown.map { "\(option: "ignore", $0)" }) leaves the columns out")
+            remedy: requiredFieldAdvice(unknown: unknown) ?? "\(options: ignoring(unknown)) leaves the columns out")
+    }
+
+    private func ignoring(_ columns: [String]) -> [OptionText] { columns.map { "\(option: "ignore", $0)" } }
+
+    /// The advice for unknown columns while a required field has none: without it, every new record is rejected. Nil if
+    /// each required field has its column.
+    func requiredFieldAdvice(unknown: [String]) -> OptionText? {
+        let named = columns.compactMap(\.column.target.field?.id)
+        let missing = names.schema.fields.filter { $0.required && !named.contains($0.id) }.map(\.name)
+        guard !missing.isEmpty else { return nil }
+        return """
+            a required field has no column (\(missing.joined(separator: ", "))): give its column that name in the \
+            header; use \(options: ignoring(unknown)) only for extra columns
+            """
     }
 
     func hint(_ name: String) -> String { names.hint(name) }

@@ -90,7 +90,7 @@ extension LetterDamage {
         case .tcvn3: "the text looks like TCVN3 (.VnTime)"
         case .vni: "the text looks like VNI"
         case .utf8Twice: "the text looks like UTF-8 that was opened as something else"
-        case .questionMarks: "question marks stand where letters were"
+        case .questionMarks: "question marks have replaced letters"
         }
     }
 }

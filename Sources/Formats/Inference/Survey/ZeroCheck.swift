@@ -32,7 +32,7 @@ struct ZeroCheck {
             "the codes have \(length) digits, and this one has fewer: a spreadsheet may have dropped zeros in front",
             column: title, line: isOfficial ? zeros.line ?? shortLine : shortLine,
             remedy: isSafe
-                ? "\(option: "digits", "\(title)=\(length)") fills them up"
+                ? "\(option: "digits", "\(title)=\(length)") adds the missing zeros"
                 : "add the missing zeros in the file; \(option: "digits", "\(title)=1") if none is missing")
     }
 

@@ -49,10 +49,10 @@ extension ErrorGuide {
             overHTTP: HTTPAdvice.retryLater),
         Entry(
             5002, "the node's copy is older than the request allows",
-            causes: ["The query node is behind, or has lost its connection to the storage nodes."],
+            causes: ["The query node is lagging, or has lost its connection to the storage nodes."],
             remedies: [
                 "Allow a greater age with `--consistency`, or ask another query node.",
-                "See how far the node is behind: `kho cluster status`.",
+                "See the node's lag: `kho cluster status`.",
             ],
             hint: "a larger age in --consistency, or leave the option out",
             overHTTP: HTTPAdvice.retryLater),
@@ -71,7 +71,7 @@ extension ErrorGuide {
             5005, "it is not known whether the write took effect",
             causes: ["The connection or the leader was lost after the write was sent and before it was answered."],
             remedies: [
-                "Look whether the change is there, for example with `kho get`, and repeat the command if it is not."
+                "Check whether the change is there, for example with `kho get`, and repeat the command if it is not."
             ],
             hint: "check whether the change took effect; repeat the command if not",
             overHTTP: """
@@ -91,27 +91,27 @@ extension ErrorGuide {
                 "For the state: raise `map_size` on every node, or delete records or indexes that nobody needs.",
             ],
             hint: "free disk space or raise map_size on the nodes that kho cluster status shows an alarm for",
-            overHTTP: "An administrator has to make room. Deleting goes on while a reserve lasts."),
+            overHTTP: "An administrator has to free space. Deleting goes on while a reserve lasts."),
     ]
 
     static let sessionErrors = [
         Entry(
             6001, "the session has ended",
             causes: ["A client wrote nothing for an hour.", "The principal has opened too many other sessions."],
-            remedies: ["Open a new session. Look first whether the last write took effect."],
+            remedies: ["Open a new session. Check first whether the last write took effect."],
             hint: "repeat the command in a few seconds"),
         Entry(
             6002, "the sequence number is too old for its answer to be known",
             causes: ["A client repeats a write that it made long ago."],
-            remedies: ["Look whether the write took effect before you repeat it."],
+            remedies: ["Check whether the write took effect before you repeat it."],
             hint: "repeat the command in a few seconds"),
         Entry(
-            9001, "the request was cancelled", causes: ["The client gave the request up."],
+            9001, "the request was cancelled", causes: ["The client cancelled the request."],
             remedies: ["Repeat the request if you still need it."]),
         Entry(
             9002, "the node met a fault of its own",
             causes: [
-                "Kho has a fault.",
+                "Kho has a bug.",
                 "The node's audit file cannot be written; then the command was carried out all the same.",
             ],
             remedies: [

@@ -33,7 +33,7 @@ extension ErrorGuide {
             causes: [
                 "A file has a line that cannot be read or breaks a rule of the dataset's schema.",
                 "A name of a dataset or field is misspelt, or you may not see it.",
-                "The file leaves open how it is to be read, as with dates or decimal signs.",
+                "The file leaves open how it is to be read, as with dates or decimal separators.",
             ],
             remedies: [
                 "Correct the line that the error names, or give the option that it recommends.",
@@ -66,7 +66,7 @@ extension ErrorGuide {
             causes: [
                 "The cluster is without a leader, or is busy.", "The command needs longer than the limit of 10 s.",
             ],
-            remedies: ["See how the nodes are: `kho cluster status`.", "Allow more time with `--timeout`."]),
+            remedies: ["See the status of the nodes: `kho cluster status`.", "Allow more time with `--timeout`."]),
         Entry(
             8009, "the command was interrupted, or not confirmed",
             causes: ["Somebody answered a question with no, or pressed Ctrl-C."],
@@ -76,7 +76,7 @@ extension ErrorGuide {
             causes: ["kho and the node are of releases that do not fit together.", "A node has a fault."],
             remedies: ["Compare `kho version` with the nodes' versions in `kho cluster status`."]),
         Entry(
-            8099, "kho met a fault of its own", causes: ["Kho has a fault."],
+            8099, "an internal error occurred in kho", causes: ["Kho has a bug."],
             remedies: ["Report the fault with the command line and the output of `kho version`."]),
     ]
 

@@ -41,14 +41,14 @@ extension ErrorGuide {
         Entry(
             1007, "the frame is not allowed at this point of the connection",
             causes: ["A client library has a fault: it sends requests before the greeting, or after the end."],
-            remedies: ["Upgrade the client library, or report the fault to who maintains it."]),
+            remedies: ["Upgrade the client library, or report the fault to its maintainers."]),
         Entry(
             1008, "the frame's body is malformed", causes: ["A client library has a fault."],
-            remedies: ["Upgrade the client library, or report the fault to who maintains it."]),
+            remedies: ["Upgrade the client library, or report the fault to its maintainers."]),
         Entry(
             1009, "the stream still has a request under way",
             causes: ["A client library uses the number of a request again before it was answered."],
-            remedies: ["Upgrade the client library, or report the fault to who maintains it."]),
+            remedies: ["Upgrade the client library, or report the fault to its maintainers."]),
         Entry(
             1010, "the request is not supported by this version",
             causes: ["The node runs an older release than the client."],
@@ -71,7 +71,7 @@ extension ErrorGuide {
             causes: [
                 "The principal that the certificate names is not registered, or is not active.",
                 "A command of administrators was given another certificate.",
-                "A gateway's token is refused: it has ended, or its issuer is not registered.",
+                "A gateway's token is refused: it has expired, or its issuer is not registered.",
             ],
             remedies: [
                 "See which certificate is in use: `kho context show`.",
@@ -86,7 +86,7 @@ extension ErrorGuide {
         Entry(
             2002, "the principal handle is not one of this connection",
             causes: ["A gateway's program uses a handle after its connection or its token has ended."],
-            remedies: ["Let the program present the token again, a new one if the old one has ended."],
+            remedies: ["Let the program present the token again, a new one if the old one has expired."],
             overHTTP: HTTPAdvice.newToken),
         Entry(
             2003, "the caller has no right to do this",
@@ -157,8 +157,8 @@ extension ErrorGuide {
             causes: ["The filter has a typing error.", "The filter names a field that you may not see."],
             remedies: ["Correct the filter at the place that the error names, as in `kho scan --help`."],
             overHTTP: """
-                The condition in “where” cannot be read from the byte on that “position” says, or names a field that \
-                there is not. An example: district = '220' AND status <> 'closed'.
+                The condition in “where” cannot be read from the byte on that “position” says, or names an \
+                unknown field. An example: district = '220' AND status <> 'closed'.
                 """),
         Entry(
             3004, "the page token is not valid for this request",
@@ -200,8 +200,8 @@ extension ErrorGuide {
             ],
             overHTTP: """
                 The file can be read in two ways, or is no list of this dataset's records. “detail” of the answer \
-                says what stands where, “remedy” what settles it: send the file again with that as another part of \
-                the form.
+                says what is wrong and where, “remedy” what settles it: send the file again with that as another \
+                part of the form.
                 """),
         Entry(
             3008, "the dataset does not keep its changes",

@@ -34,16 +34,16 @@ package enum ErrorGuide {
     /// Advice for callers of `kho-http` that several errors share.
     enum HTTPAdvice {
         static let newToken = """
-            The request has no token, or one that is not accepted or has ended. Take a new one and send the \
+            The request has no token, or one that is not accepted or has expired. Get a new one and send the \
             request again. If new ones are refused too, the system is not registered, or the key that signs its \
             tokens is not: ask the data centre.
             """
         static let smallerRequest = "Ask for fewer records or fields at a time, or divide the batch."
         static let retryLater = """
-            This passes. Nothing was done: send the request again after as many seconds as Retry-After says.
+            This is temporary. Nothing was done: send the request again after as many seconds as Retry-After says.
             """
         static let serviceFault =
-            "The request is right, and the service is not. Tell the data centre the time of the request."
+            "The request is valid, but the service failed. Tell the data centre the time of the request."
         static let changeRequest = "The request has to be changed. “detail” of the answer says what is wrong."
     }
 
@@ -56,7 +56,7 @@ package enum ErrorGuide {
     /// Every number that a program of Kho prints, in order.
     package static let groups = [
         Group(title: "The protocol: client and node do not understand each other", entries: protocolErrors),
-        Group(title: "Who asks, and with what right", entries: rightErrors),
+        Group(title: "Authentication and access", entries: rightErrors),
         Group(title: "The request", entries: requestErrors),
         Group(title: "Nodes that cannot answer now", entries: availabilityErrors),
         Group(title: "Sessions, and the rest", entries: sessionErrors),

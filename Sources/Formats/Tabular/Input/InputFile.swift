@@ -20,7 +20,7 @@ package final class InputFile: Sendable {
         guard file >= 0 else { throw FileRefusal(FileError(operation: "open", path: path, code: errno)) }
         guard let status = Self.status(file), status.isRegular else {
             close(file)
-            throw FileRefusal("\(path) is no regular file")
+            throw FileRefusal("\(path) is not a regular file")
         }
         name = path
         size = status.size

@@ -167,7 +167,7 @@ extension CSVRows {
                 if !isStrict { while offset < text.count, text[offset] == 0x20 { offset += 1 } }
                 if offset < text.count, text[offset] != separator, text[offset] != 0x0A, text[offset] != 0x0D {
                     return .refused(
-                        "text behind the closing quotation mark of cell \(row.cells.count + 1); a mark inside is written twice"
+                        "text after the closing quotation mark of cell \(row.cells.count + 1); a mark inside is written twice"
                     )
                 }
                 row.cells.append(FileCell(kind: isNeeded ? .text : .quoted, start: start, end: row.bytes.count))

@@ -154,7 +154,11 @@ package final class JSONRows: RowReader {
                 throw FileRefusal("expected an object with members", line: line)
             }
             guard let (object, opensGroup) = nextEntry(isKeyed: isKeyed) else {
-                guard !isEnded else { throw FileRefusal("the object is not closed, or a string in it", line: line) }
+                guard !isEnded else {
+                    throw FileRefusal(
+                        "the file ends inside an object: it is cut off, or a closing quotation mark or brace is missing",
+                        line: line, remedy: "save or download the whole file again, or close the object of this line")
+                }
                 try fill()
                 continue
             }
@@ -236,6 +240,7 @@ package final class JSONRows: RowReader {
             var cursor = TextCursor(bytes)
             cursor.position = position + 1
             var lists = 0
+            var hasRecord = false
             while !open.isEmpty, !cursor.isAtEnd {
                 var member = cursor
                 switch cursor.next {
@@ -247,7 +252,7 @@ package final class JSONRows: RowReader {
                         }
                         // Objects whose codes are the keys have no member for the key.
                         let isCoded: Bool = levels.last?.column != nil && open.count > 2
-                        if isOfARecord(name, isListed: lists > 0 || isCoded) { return false }
+                        if isOfARecord(name, isListed: lists > 0 || isCoded) { hasRecord = true }
                     }
                     if cursor.jsonString() != nil { continue }
                 case UInt8(ascii: "["), UInt8(ascii: "{"):
@@ -259,14 +264,14 @@ package final class JSONRows: RowReader {
                 cursor.position += 1
             }
             cursor.skipSpace()
-            return cursor.isAtEnd
-        }
-        guard isEnd else {
-            throw FileRefusal(
-                "behind the list of records stands more than its end", line: line,
-                remedy: "put all records into one list, or one object a line")
+            return cursor.isAtEnd && !hasRecord
         }
         guard open.isEmpty else { throw cutOff }
+        guard isEnd else {
+            throw FileRefusal(
+                "there is unexpected text after the list of records", line: line,
+                remedy: "put all records into one list, or one object a line")
+        }
     }
 
     /// Takes the list in which CKAN describes the columns. Its objects have an `id`, as records may have.

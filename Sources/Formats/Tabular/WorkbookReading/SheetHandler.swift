@@ -116,7 +116,7 @@ final class SheetHandler: XMLHandler {
             }
         }
         guard let number, number > line, number <= CellReference.rowsMax else {
-            return refuse("the row behind it is out of order or there twice", .saveAgain)
+            return refuse("the next row is out of order or repeated", .saveAgain)
         }
         line = number
         row.reset(line: number)
@@ -158,7 +158,7 @@ final class SheetHandler: XMLHandler {
             default: break
             }
         }
-        guard isExpected else { return refuse("the cell behind it is out of order or there twice", .saveAgain) }
+        guard isExpected else { return refuse("the next cell is out of order or repeated", .saveAgain) }
         cell = next
         element = .cell
     }

@@ -34,7 +34,7 @@ struct WorkbookIndex {
 
 extension FileRefusal {
     fileprivate static var noWorkbook: FileRefusal {
-        FileRefusal("this is no workbook of Excel, but another ZIP container", remedy: .saveAgain)
+        FileRefusal("this is a ZIP file, but not an Excel workbook", remedy: .saveAgain)
     }
 }
 

@@ -104,14 +104,14 @@ final class XMLStream {
             guard let user else { return }
             Unmanaged<XMLHandler>.fromOpaque(user)._withUnsafeGuaranteedRef {
                 $0.refuse(
-                    FileRefusal("the workbook declares a type of document, as none of Excel does", remedy: .saveAgain))
+                    FileRefusal("the workbook has a DOCTYPE, which Excel never writes", remedy: .saveAgain))
             }
         }
     }
 
     private var failure: FileRefusal {
         switch XML_GetErrorCode(parser) {
-        case XML_ERROR_NO_MEMORY: .damaged("an element has more than 4 MiB, or there are too many in each other")
+        case XML_ERROR_NO_MEMORY: .damaged("an element has more than 4 MiB, or elements are nested too deeply")
         case XML_ERROR_UNDEFINED_ENTITY: .damaged("it has an entity that it does not declare")
         default: .damaged("its XML is broken")
         }

@@ -37,7 +37,7 @@ package struct WebRequest: Sendable {
     package func header(_ name: String) throws(Problem) -> String? {
         var found: String?
         for (other, value) in headers where other.equalsIgnoringCase(name) {
-            guard found == nil else { throw .invalid("the header field \(name) is there twice") }
+            guard found == nil else { throw .invalid("the header field \(name) is given twice") }
             found = value
         }
         return found
@@ -72,7 +72,7 @@ package struct WebRequest: Sendable {
             }
             let before = all.updateValue(parameter.value, forKey: parameter.name)
             guard let before else { continue }
-            guard parameter.name == "fields" else { throw .invalid("the parameter \(parameter.name) is there twice") }
+            guard parameter.name == "fields" else { throw .invalid("the parameter \(parameter.name) is given twice") }
             all["fields"] = before + "," + parameter.value
         }
         return all

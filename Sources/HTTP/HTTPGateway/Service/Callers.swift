@@ -84,7 +84,7 @@ package final class Callers: Sendable {
         for (other, value) in headers where other.equalsIgnoringCase(name) {
             // A proxy in front of this program may have checked only one of them.
             guard found == nil else {
-                var problem = Problem.invalid("the header field \(name) is there twice")
+                var problem = Problem.invalid("the header field \(name) is given twice")
                 problem.closes = true
                 throw problem
             }

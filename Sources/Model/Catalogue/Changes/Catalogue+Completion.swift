@@ -316,7 +316,7 @@ extension Catalogue {
         for (index, field) in fields.enumerated() {
             let (name, former) = (field["name"]?.string, field["renamedFrom"]?.string)
             if let name, removed.contains(where: { $0.utf8.elementsEqual(name.utf8) }) {
-                throw CatalogueError(path: "removed", message: "\(name) stands among the fields too")
+                throw CatalogueError(path: "removed", message: "\(name) is listed among the fields too")
             }
             let renamed = former.flatMap { old.field(named: $0) }
             let known = name.flatMap { old.field(named: $0) }

@@ -50,7 +50,8 @@ extension Catalogue {
             return try remove(kind, dataset.id.rawValue, code: code, with: agreements)
         case .revocation:
             throw CatalogueError(
-                path: "code", message: "a revocation stays, since the certificates are still there; issue new ones")
+                path: "code",
+                message: "a revocation cannot be removed, since the certificates still exist; issue new ones")
         case .rules:
             guard let rules = rules(code: code) else { throw missing(self.rules.map { [$0.code] } ?? []) }
             return try remove(kind, rules.number, code: code)

@@ -7,6 +7,11 @@ struct DocumentReader {
     let path: String
     private let level: Level
 
+    /// What other databases call a member, for the suggestion in a refusal.
+    private static let synonyms: [String: String] = [
+        "type": "kind", "columns": "fields", "primaryKey": "key", "keyName": "key", "label": "title",
+    ]
+
     /// Checks that it is an object and that it has no members but these.
     init(_ document: Document, level: Level, path: String = "", allowed: [String]) throws(CatalogueError) {
         guard let members = document.members else { throw CatalogueError(path: path, message: "expected an object with members") }
@@ -15,8 +20,9 @@ struct DocumentReader {
         self.level = level
         for (place, member) in members.enumerated() {
             guard allowed.contains(member.name) else {
+                let meant = Self.synonyms[member.name].flatMap { allowed.contains($0) ? $0 : nil } ?? member.name
                 throw CatalogueError(
-                    path: child(member.name), message: "unknown member\(NearestName.hint(member.name, among: allowed))")
+                    path: child(member.name), message: "unknown member\(NearestName.hint(meant, among: allowed))")
             }
             guard !members[..<place].contains(where: { $0.name == member.name }) else {
                 throw CatalogueError(path: child(member.name), message: "given twice")

@@ -54,7 +54,7 @@ extension Catalogue {
             while unused.contains(nextField) { nextField += 1 }
             let field = try field(document, path: "fields[\(place)]", old: old?.schema, ownList: ownList, nextField: &nextField)
             guard !fields.contains(where: { $0.name == field.name || $0.id == field.id }) else {
-                throw CatalogueError(path: "fields[\(place)].name", message: "a field of this name stands above")
+                throw CatalogueError(path: "fields[\(place)].name", message: "a field of this name is listed above")
             }
             fields.append(field)
         }
@@ -97,7 +97,7 @@ extension Catalogue {
     }
 
     private static func tooEarly(_ member: String, for level: Level) -> CatalogueError {
-        CatalogueError(path: member, message: "datasets have it from level \(level) on; kho cluster upgrade raises the level")
+        CatalogueError(path: member, message: "datasets support this from level \(level) on; kho cluster upgrade raises the level")
     }
 
     /// A name that a field was renamed from is neither a field of the document nor the former name of two: which of them keeps the number, and
@@ -109,7 +109,7 @@ extension Catalogue {
             guard let from = document["renamedFrom"]?.string, from != document["name"]?.string else { continue }
             let path = "fields[\(place)].renamedFrom"
             guard !names.contains(from) else {
-                throw CatalogueError(path: path, message: "\(from) stands in the document too; rename in one step and add in another, without renamedFrom")
+                throw CatalogueError(path: path, message: "\(from) is in the document too; rename in one step and add in another, without renamedFrom")
             }
             guard !former.contains(from) else { throw CatalogueError(path: path, message: "another field above was renamed from \(from)") }
             former.append(from)

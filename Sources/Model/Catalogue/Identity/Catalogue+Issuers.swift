@@ -55,7 +55,7 @@ extension Catalogue {
             let path = "gateways[\(index)]"
             let gateway = try principal(document, path: path, role: .gateway)
             guard !gateways.contains(gateway) else {
-                throw CatalogueError(path: path, message: "it stands above already")
+                throw CatalogueError(path: path, message: "it is already listed above")
             }
             gateways.append(gateway)
         }
@@ -169,19 +169,19 @@ extension Catalogue {
                 algorithm: algorithm, until: try end(reader), source: registered.source, publicKey: registered.publicKey
             )
             guard !keys.contains(where: { $0.fingerprint == key.fingerprint }) else {
-                throw CatalogueError(path: reader.child("pem"), message: "this key stands above already")
+                throw CatalogueError(path: reader.child("pem"), message: "this key is already listed above")
             }
             keys.append(key)
             // Said once: a file that is applied again changes nothing.
             guard !known.contains(key) else { continue }
             let kept = "\(path).until \(TimestampText.write(key.until.milliseconds))"
             if key.until <= time {
-                notes.append(.init(kept: kept, reason: "it is past, so no token is taken by this key"))
+                notes.append(.init(kept: kept, reason: "this time has passed, so the key accepts no token"))
             }
             if let end = registered.certificateEnd, end < key.until {
                 let text = TimestampText.write(end.milliseconds)
                 notes.append(
-                    .init(kept: kept, reason: "the certificate's own end, \(text), is earlier and does not count"))
+                    .init(kept: kept, reason: "the certificate's own expiry, \(text), is earlier and does not count"))
             }
         }
         return keys
@@ -240,7 +240,7 @@ extension Catalogue {
         }
         guard role == .consumer || members.isEmpty else {
             throw CatalogueError(
-                path: "identities", message: "tokens name consumers alone, and this is \(role.rawValue)")
+                path: "identities", message: "tokens can name only consumers, and this is \(role.rawValue)")
         }
         let values = try DocumentReader(value, level: level, path: "identities", allowed: members.map(\.name))
         var identities: [Principal.Identity] = []
@@ -254,7 +254,7 @@ extension Catalogue {
             if let other = principal(identity.key), other.id != old?.id {
                 throw CatalogueError(
                     path: path,
-                    message: "\(self.path(of: other.id)) has this identity, and a token stands for one system")
+                    message: "\(self.path(of: other.id)) has this identity, and a token identifies only one system")
             }
             identities.append(identity)
         }

@@ -61,5 +61,5 @@ struct DERReader {
 struct KeyError: Error, Equatable {
     let message: String
 
-    static let damaged = KeyError(message: "what stands in this PEM block is damaged, or no certificate or public key")
+    static let damaged = KeyError(message: "this PEM block is damaged, or is not a certificate or public key")
 }

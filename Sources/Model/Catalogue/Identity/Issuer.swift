@@ -10,7 +10,7 @@ package struct Issuer: Equatable, Sendable {
     /// Who may present its tokens: principals of the role `gateway`.
     package var gateways: [PrincipalID]
     package var consumer: Consumer
-    /// Claims that must have these values, at least one: a token for another service is none for this one. Sorted by
+    /// Claims that must have these values, at least one: a token for another service is not valid here. Sorted by
     /// claim and value. A claim that is listed with several values must have one of them.
     package var require: [Requirement]
     /// The most seconds that a token is good for.

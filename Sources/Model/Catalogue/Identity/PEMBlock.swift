@@ -17,7 +17,8 @@ struct PEMBlock: Equatable {
         }
         let (begins, ends) = (offsets("BEGIN"), offsets("END"))
         guard begins.count < 2 else {
-            throw KeyError(message: "there are several PEM blocks; each key stands by itself, without its authority's")
+            throw KeyError(
+                message: "there are several PEM blocks; give each key separately, without its authority's certificate")
         }
         guard let begin = begins.first, let end = ends.first, begin < end, ends.count == 1 else {
             throw KeyError(

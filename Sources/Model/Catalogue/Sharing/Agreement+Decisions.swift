@@ -14,7 +14,7 @@ extension Agreement {
     func answering(_ act: Stamp.Act, reason: String?, _ actor: CommandActor) throws(CatalogueError) -> Agreement {
         if state == .revoked, decided?.act == act { return self }
         guard state == .proposed else {
-            let fact = "the agreement is no proposal any more: its state is \(state.rawValue)"
+            let fact = "the agreement is no longer a proposal: its state is \(state.rawValue)"
             let way = act == .refuse ? "; to end it, revoke it" : "; to end it, ask its owner to revoke it"
             throw CatalogueError(path: "code", message: state == .approved || state == .suspended ? fact + way : fact)
         }

@@ -38,7 +38,7 @@ extension Catalogue {
             members.append("recordsADay")
         } else if document["recordsADay"] != nil {
             throw CatalogueError(
-                path: "recordsADay", message: "agreements have it from level \(Level.three) on; kho cluster upgrade raises the level")
+                path: "recordsADay", message: "agreements support this from level \(Level.three) on; kho cluster upgrade raises the level")
         }
         try expectStewardship(for: document["reference"], at: "reference", of: "agreements")
         if level.knowsStewardship { members.append("reference") }
@@ -127,7 +127,7 @@ extension Catalogue {
         for (place, document) in documents.enumerated() {
             if document == "probe", !level.knowsIndexes {
                 throw CatalogueError(
-                    path: "actions[\(place)]", message: "agreements have it from level \(Level.three) on; kho cluster upgrade raises the level")
+                    path: "actions[\(place)]", message: "agreements support this from level \(Level.three) on; kho cluster upgrade raises the level")
             }
             guard let name = document.string, let action = names.first(where: { $0.0 == name })?.1 else {
                 throw CatalogueError(

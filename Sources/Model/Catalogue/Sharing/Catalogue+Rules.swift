@@ -106,7 +106,7 @@ extension Catalogue {
         guard value != nil, !level.knowsStewardship else { return }
         throw CatalogueError(
             path: path,
-            message: "\(objects) have it from level \(Level.three) on; kho cluster upgrade raises the level")
+            message: "\(objects) support this from level \(Level.three) on; kho cluster upgrade raises the level")
     }
 }
 

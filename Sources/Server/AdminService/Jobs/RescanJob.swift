@@ -63,10 +63,10 @@ package final class RescanJob: Sendable {
                 }
             }
             guard let found else {
-                return .failed(replica.damage.map { "the state is damaged: \($0)" } ?? obstacle.map { "given up: \($0)" } ?? "the node is stopping")
+                return .failed(replica.damage.map { "the state is damaged: \($0)" } ?? obstacle.map { "aborted: \($0)" } ?? "the node is stopping")
             }
             // What is wrong with a state that is gone says nothing of the one that took its place.
-            if let obstacle = image.obstacle, !image.isInForce { return .failed("given up: \(obstacle)") }
+            if let obstacle = image.obstacle, !image.isInForce { return .failed("aborted: \(obstacle)") }
             let unsound = found.filter { !$0.isSound }.map { "\($0.dataset)" }
             if !unsound.isEmpty {
                 replica.reportDamage("a rescan found records that are not what was written, of dataset \(unsound.joined(separator: ", "))")

@@ -15,7 +15,7 @@ extension AdminService {
         guard runtime.isSupervised else {
             throw Failure(
                 .refused,
-                "no service manager runs this khod (it has no NOTIFY_SOCKET), so nobody would start it again; restart it by hand"
+                "no service manager runs this khod (it has no NOTIFY_SOCKET), so nothing would start it again; restart it by hand"
             )
         }
         let configuration = runtime.configuration

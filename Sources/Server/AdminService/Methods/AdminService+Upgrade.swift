@@ -62,7 +62,7 @@ extension AdminService {
             if mayBeDown { return }
             throw Failure(
                 .unavailable,
-                "\(member.name) does not answer, so nobody knows which levels it knows: start it, remove it, "
+                "\(member.name) does not answer, so its supported levels are unknown: start it, remove it, "
                     + "or leave it out (--without \(member.name))", retryAfterMilliseconds: 200)
         }
         guard known >= level else { throw Failure(.refused, Self.tooOld(member.name, known: known, for: level)) }

@@ -48,7 +48,7 @@ struct UniqueIndexCheck {
                 throw CatalogueError(
                     path: "removed",
                     message: "the index \(name) needs its fields until its successor is built; "
-                        + "replace the index first, and delete the field when kho index list shows it no more")
+                        + "replace the index first, and delete the field when kho index list no longer shows it")
             }
             warnings.append(
                 "below level 4 the index \(name) goes at once, so duplicates are accepted until its successor is built; "

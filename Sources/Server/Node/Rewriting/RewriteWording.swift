@@ -36,7 +36,7 @@ enum RewriteTrouble: Error, CustomStringConvertible {
             "its disk needs \(ByteSize.text(needed)) of free space and has \(ByteSize.text(free))"
         case .aborted(.outrun): "writes outran the copy (write less or raise log_retention)"
         case .aborted(.snapshotArrived): "a snapshot replaced its state meanwhile"
-        case .aborted(.notCommitted): "it had no leader or was far behind"
+        case .aborted(.notCommitted): "it had no leader or lagged too far"
         case .aborted(.stillNeeded): "an archive or follower or backup needed the old files for two hours"
         case .aborted(.damaged): "its state is damaged"
         case .aborted(.failed(let reason)): reason

@@ -165,7 +165,7 @@ extension NodeConfiguration {
         electionTicks = try reader.integer("consensus.election_ticks", in: 3...1_000) ?? electionTicks
         heartbeatTicks = try reader.integer("consensus.heartbeat_ticks", in: 1...500) ?? heartbeatTicks
         if heartbeatTicks * 2 > electionTicks, let entry = file["consensus.heartbeat_ticks"] ?? file["consensus.election_ticks"] {
-            throw reader.error(entry, "election_ticks must be at least twice heartbeat_ticks, or followers lose patience with a healthy leader")
+            throw reader.error(entry, "election_ticks must be at least twice heartbeat_ticks, or followers start elections against a healthy leader")
         }
     }
 

@@ -45,7 +45,7 @@ package final class CertificateWatch: Sendable {
         if ends(identity.notAfter) { return "the node's certificate expires at \(identity.end)" }
         guard ends(identity.authorityEnd) else { return nil }
         return
-            "the last authority that the node believes expires at \(TimestampText.write(identity.authorityEnd * 1_000))"
+            "the last authority that the node trusts expires at \(TimestampText.write(identity.authorityEnd * 1_000))"
     }
 
     /// Reloads on the calling thread.

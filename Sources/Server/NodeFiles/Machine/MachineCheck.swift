@@ -26,7 +26,7 @@ package struct MachineCheck {
         checkDisk(configuration)
         warnings += configuration.disclosureWarnings + configuration.archiveWarnings
         if kho_clock_is_synchronised() == 0 {
-            warnings.append("nothing keeps this machine's clock right: install chrony or systemd-timesyncd")
+            warnings.append("this machine's clock is not synchronised: install chrony or systemd-timesyncd")
         }
     }
 

@@ -98,7 +98,7 @@ package struct DirectoryRecovery {
                     segmentBytes: bounds.segmentBytes, lowSpaceBytes: bounds.lowSpaceBytes, mayCreate: false))
         } catch { throw .node(.log(error)) }
         guard log.base.index <= applied.index else {
-            throw .damagedState("the log begins at \(log.base.index), behind the state at \(applied.index)")
+            throw .damagedState("the log begins at \(log.base.index), after the state at \(applied.index)")
         }
         let count = Int(applied.index.rawValue - log.base.index.rawValue)
         // A state that came from another node may be ahead of the log, or have replaced what stands there.

@@ -88,7 +88,7 @@ package struct ChangeRun: Sendable {
     private func ask(_ changes: [ObjectChange], isDryRun: Bool) async throws(CommandError) -> ChangeAnswer {
         let answer = try await change(ChangeRequest(changes: changes.map(\.request), isDryRun: isDryRun), changes)
         guard answer.objects.count == changes.count else {
-            throw .bug("the answer to catalogue.change does not speak of every object")
+            throw .bug("the answer to catalogue.change does not cover every object")
         }
         return answer
     }

@@ -71,7 +71,7 @@ package struct AuthorityChange {
         let old = issued.filter { !authority.signed($0.info) }.map(\.name).joined(separator: ", ")
         guard old.isEmpty else {
             throw .usage(
-                "these certificates are still the old authority's, and would be worth nothing: \(old)",
+                "these certificates are still the old authority's, and would become invalid: \(old)",
                 remedy: "\(folder.command("renew")), and copy the new certificates; move away those that nobody uses")
         }
         let successors = issued.compactMap { entry in entry.info.name.map { ($0, entry.info.issuedAt) } }

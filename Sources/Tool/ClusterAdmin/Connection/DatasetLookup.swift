@@ -7,11 +7,11 @@ import Synchronization
 import Tabular
 
 extension KhoClient {
-    /// The dataset of this code as the caller sees it. One that there is not and one of which the caller sees nothing give the same error, which
+    /// The dataset of this code as the caller sees it. An unknown one and one of which the caller sees nothing give the same error, which
     /// names the nearest code that the caller does see. Only a listed one is known to exist.
     ///
-    /// - Parameter mayBeNew: the caller fills the dataset, so it must not be sent to another one with a similar code.
-    package func dataset(named code: String, mayBeNew: Bool = false) async throws(CommandError) -> DatasetDescription {
+    /// - Parameter remedy: for an unknown code, in place of the advice to take a similar one.
+    package func dataset(named code: String, remedy: Message? = nil) async throws(CommandError) -> DatasetDescription {
         let codes: [String]
         do throws(KhoError) {
             if let dataset = try await describe(code: code) {
@@ -30,20 +30,39 @@ extension KhoClient {
                 ErrorCode.notFound.rawValue, "dataset \(code) is listed, but no agreement in force gives you a right to it",
                 remedy: "as your agency's steward: kho agreement list, or kho agreement propose")
         }
-        let remedy: Message =
-            mayBeNew
-            ? "if the dataset is new, first kho apply -f with its file; otherwise check its code, or ask its owner"
-            : NearestName.of(code, among: codes).map { "repeat the command with dataset \($0)" }
-                ?? "ask the owner of the dataset for an agreement"
-        throw CommandError(
-            ErrorCode.notFound.rawValue, Message("there is no dataset \(code) that you may see").suggesting(code, among: codes),
-            remedy: remedy)
+        throw .unknownDataset(code, visible: codes, remedy: remedy)
     }
 
     /// False too where the node cannot or will not tell.
     private func isListed(_ code: String) async -> Bool {
         let found = try? await steward(.catalogue, ["words": .string(code)])
         return found?["datasets"]?.array?.contains { $0["code"]?.string?.utf8.elementsEqual(code.utf8) == true } == true
+    }
+}
+
+extension Message {
+    /// The remedy for an unknown dataset that a command fills: its records must not go to one with a similar code.
+    package static let datasetMayBeNew: Message = """
+        for a new dataset, first kho apply -f FILE (kho dataset infer proposes that file); otherwise check its code, \
+        or ask its owner
+        """
+}
+
+extension CommandError {
+    /// The most datasets that an error lists.
+    private static let listedDatasetsMax: Int = 10
+
+    /// The error for a code that is not among those that the caller sees. It depends on nothing else, so it does not
+    /// tell whether the dataset exists.
+    static func unknownDataset(_ code: String, visible codes: [String], remedy: Message?) -> CommandError {
+        let listed = codes.prefix(listedDatasetsMax).joined(separator: ", ")
+        let more = codes.count > listedDatasetsMax ? ", … (kho dataset list)" : ""
+        let nearest: Message? = NearestName.of(code, among: codes).map { "repeat the command with dataset \($0)" }
+        return CommandError(
+            ErrorCode.notFound.rawValue,
+            Message("there is no dataset \(code) that you may see").suggesting(code, among: codes),
+            details: codes.isEmpty ? [] : ["datasets that you may see: \(listed + more)"],
+            remedy: remedy ?? nearest ?? "ask the owner of the dataset for an agreement")
     }
 }
 
@@ -58,7 +77,7 @@ extension DatasetDescription {
         StandardStreams.warn("\(Message("your access to dataset \(code)")) has a pause \(span): \"\(pause.reason)\"")
     }
 
-    /// The visible field of this name. A field that there is not and one that the caller never sees give the same error.
+    /// The visible field of this name. An unknown field and one that the caller never sees give the same error.
     package func field(named name: String) throws(CommandError) -> FieldDefinition {
         guard let field = schema.field(named: name) else {
             if let pause = pause(ofField: name) { throw CommandError(pause) }
@@ -113,7 +132,7 @@ extension DatasetDescription {
             throw .badData(
                 "invalid filter: \(Message.relayed(error.message))",
                 details: [.verbatim(text), .verbatim(String(repeating: " ", count: HumanText.width(HumanText.escaped(before))) + "^")],
-                remedy: "correct the filter at the mark; text stands in 'single' quotes, the key is \(KeyColumn.name(keyName, beside: schema)), the fields are \(schema.fields.map(\.name).joined(separator: ", "))")
+                remedy: "correct the filter at the mark; put text in 'single' quotes, the key is \(KeyColumn.name(keyName, beside: schema)), the fields are \(schema.fields.map(\.name).joined(separator: ", "))")
         }
     }
 }

@@ -89,7 +89,7 @@ package struct ClusterLogs {
                 && !nodes.contains { $0.name == name }
         }
         let named = gone.map { name, time -> Message in
-            "\(name) is no member: any reads that it answered after \(TimestampText.write(time)) are not counted"
+            "\(name) is not a member: any reads that it answered after \(TimestampText.write(time)) are not counted"
         }
         guard !nodes.contains(where: \.servesClients) else { return named }
         return named + ["the cluster has no query node: reads of a former one are counted when it is added again"]

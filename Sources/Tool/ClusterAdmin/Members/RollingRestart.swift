@@ -53,7 +53,7 @@ package struct RollingRestart {
                 status = try await whole(since: status, restarted: last)
                 guard let node = status.next(of: left) else { break }
                 guard !administration.isLate else {
-                    throw CommandError.checkFailed("the time of --timeout is over", remedy: Self.command(for: left))
+                    throw CommandError.checkFailed("--timeout has expired", remedy: Self.command(for: left))
                 }
                 rows.append(try await restart(node, status) { left.removeAll { $0 == node.name } })
                 last = node.name
@@ -131,7 +131,7 @@ package struct RollingRestart {
                 try cluster?.checkVotersFollow()
                 if administration.isLate {
                     throw CommandError.checkFailed(
-                        "the time of --timeout is over", details: ["\(node.name) is not back yet"],
+                        "--timeout has expired", details: ["\(node.name) is not back yet"],
                         remedy: "kho cluster status")
                 }
                 let waited = min(patience.milliseconds, UInt64(MonotonicTime.now().milliseconds(since: begin)))

@@ -171,9 +171,9 @@ extension ClusterStatus {
     /// Keys that check tokens: their issuers need others in time.
     private var keys: Check {
         let ending = (newestReplica?.endingKeys ?? []).map { key in
-            key.days < 0 ? "all of issuer \(key.issuer) have ended" : "one of issuer \(key.issuer) ends in \(Self.counted(Int(key.days), "day"))"
+            key.days < 0 ? "all of issuer \(key.issuer) have expired" : "one of issuer \(key.issuer) expires in \(Self.counted(Int(key.days), "day"))"
         }
-        guard !ending.isEmpty else { return Check(name: "keys", holds: true, finding: "no issuer's key ends within 30 days") }
+        guard !ending.isEmpty else { return Check(name: "keys", holds: true, finding: "no issuer's key expires within 30 days") }
         return Check(
             name: "keys", holds: true, warns: true, finding: ending.joined(separator: ", ") + ": register the next one beside it (kho issuer apply)")
     }

@@ -48,9 +48,9 @@ extension ClusterStatus {
         let change = authorityChange, others = expiringHolders
         var findings = faults
         if let change { findings.append(change.finding) }
-        if !own.isEmpty { findings.append("nodes' certificates end: \(Self.list(own)); kho cert renew") }
+        if !own.isEmpty { findings.append("nodes' certificates expire: \(Self.list(own)); kho cert renew") }
         if !authorities.isEmpty {
-            findings.append("the authority ends: \(Self.list(authorities)); kho cert ca --next")
+            findings.append("the authority expires: \(Self.list(authorities)); kho cert ca --next")
         }
         findings += others
         // The directory in which they are renewed may be on another machine.
@@ -58,7 +58,7 @@ extension ClusterStatus {
             findings.append("copy the new files if they are renewed already")
         }
         guard !findings.isEmpty else {
-            return Check(name: "certificates", holds: true, finding: "none ends within \(Self.warningDays) days")
+            return Check(name: "certificates", holds: true, finding: "none expires within \(Self.warningDays) days")
         }
         // A client that is late harms itself alone, and an administrator can renew without the cluster.
         let isUrgent = !faults.isEmpty || (own + authorities).contains { $0.days < Self.urgentDays }
@@ -80,11 +80,11 @@ extension ClusterStatus {
         let own = expiring(caller.map { [($0.principal, $0.end)] } ?? [])
         let administrators = seen(administrators: true), clients = seen(administrators: false)
         var findings: [String] = []
-        if !own.isEmpty { findings.append("your certificate ends: \(Self.list(own)); kho cert renew") }
+        if !own.isEmpty { findings.append("your certificate expires: \(Self.list(own)); kho cert renew") }
         if !administrators.isEmpty {
-            findings.append("administrators' certificates end: \(Self.list(administrators)); kho cert renew")
+            findings.append("administrators' certificates expire: \(Self.list(administrators)); kho cert renew")
         }
-        if !clients.isEmpty { findings.append("clients' certificates end: \(Self.list(clients)); kho cert renew") }
+        if !clients.isEmpty { findings.append("clients' certificates expire: \(Self.list(clients)); kho cert renew") }
         return findings
     }
 

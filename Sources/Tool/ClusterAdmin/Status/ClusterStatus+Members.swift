@@ -125,7 +125,7 @@ extension ClusterStatus {
         guard let node = nodes.first(where: { !takesPart($0) && !without.contains($0.name) }) else { return }
         throw .unavailable(
             node.answer == nil ? .lasting : .passing,
-            "\(node.name) does not answer, so nobody knows which levels it knows: start it, remove it, or leave it out (--without \(node.name))",
+            "\(node.name) does not answer, so its supported levels are unknown: start it, remove it, or leave it out (--without \(node.name))",
             remedy: "kho cluster status")
     }
 

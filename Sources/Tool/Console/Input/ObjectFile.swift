@@ -1,6 +1,7 @@
 import Catalogue
 import Core
 import JSON
+import Localization
 import Records
 import Tabular
 
@@ -37,8 +38,23 @@ package enum ObjectFile {
         do throws(InputError) {
             return try parse(bytes, file: name)
         } catch {
-            throw error.commandError
+            throw isTable(bytes, at: path) ? table(at: path, name: name) : error.commandError
         }
+    }
+
+    /// Whether a file without valid objects is a workbook or CSV.
+    private static func isTable(_ bytes: [UInt8], at path: String) -> Bool {
+        bytes.starts(with: [0x50, 0x4B, 0x03, 0x04])
+            || [".csv", ".tsv", ".xls"].contains { path.lowercased().hasSuffix($0) }
+    }
+
+    private static func table(at path: String, name: String) -> CommandError {
+        let remedy: Message = """
+            kho dataset infer \(shell: path) to get the file of a new dataset, or kho import DATASET -f \(shell: path) \
+            to load the records
+            """
+        return CommandError.badData("this is a table of records, not a YAML or JSON file of objects", remedy: remedy)
+            .at(name)
     }
 
     /// The objects of a file's text.
@@ -93,6 +109,10 @@ package enum ObjectFile {
         let document = composed(document)
         guard var members = document.members else { throw InputError(file: file, line: line, "expected an object with members") }
         guard let place = members.firstIndex(where: { $0.name == "kind" }) else {
+            guard document["type"] == nil else {
+                throw InputError(
+                    file: file, line: line, "the object has no member \"kind\"; write \"kind\" in place of \"type\"")
+            }
             throw InputError(file: file, line: line, "the object has no member \"kind\"; expected one of \(kinds.joined(separator: ", "))")
         }
         let name = members[place].value.string ?? ""

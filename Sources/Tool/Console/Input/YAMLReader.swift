@@ -20,7 +20,7 @@ package enum YAMLReader {
             let parser = try Parser(yaml: text)
             while let node = try parser.nextRoot() { nodes.append(node) }
         } catch {
-            throw inputError(error, file: file)
+            throw inputError(error, in: bytes, file: file)
         }
         var conversion = Conversion(file: file)
         var parts: [Part] = []
@@ -30,16 +30,23 @@ package enum YAMLReader {
         return parts
     }
 
-    private static func inputError(_ error: any Error, file: String) -> InputError {
+    private static func inputError(_ error: any Error, in bytes: [UInt8], file: String) -> InputError {
         switch error as? YamlError {
+        case let .scanner(_, _, mark, _)? where isIndentedWithTab(line: mark.line, of: bytes):
+            return InputError(file: file, line: mark.line, "the line is indented with a tab; YAML needs spaces")
         case let .scanner(context, problem, mark, _)?, let .parser(context, problem, mark, _)?, let .composer(context, problem, mark, _)?:
             let before = context.map { " \($0.text)" } ?? ""
             return InputError(file: file, line: mark.line, column: mark.column, problem + before)
         case let .reader(problem, _, _, _)?: return InputError(file: file, problem)
         case let .duplicatedKeysInMapping(_, context)?:
-            return InputError(file: file, line: context.mark.line, column: context.mark.column, "the object has a member twice")
+            return InputError(file: file, line: context.mark.line, column: context.mark.column, "the object has a duplicate member")
         default: return InputError(file: file, "the text is not YAML")
         }
+    }
+
+    private static func isIndentedWithTab(line: Int, of bytes: [UInt8]) -> Bool {
+        let text = bytes.split(separator: 0x0A, omittingEmptySubsequences: false).dropFirst(max(0, line - 1)).first
+        return text?.first { $0 != 0x20 } == 0x09
     }
 
     private struct Conversion {
@@ -67,7 +74,7 @@ package enum YAMLReader {
                     members.append(.init(name.string, try document(value, depth: depth - 1)))
                 }
                 return .object(members)
-            case .alias: throw error(node, "the alias names nothing above it")
+            case .alias: throw error(node, "the alias refers to no earlier anchor")
             }
         }
 

@@ -87,7 +87,7 @@ extension ClusterCommand {
             try Confirmation.ask(
                 "raise cluster \(cluster) from level \(level) to \(next)",
                 act: "raising the cluster from level \(level) to \(next), which cannot be undone,",
-                remedy: "--yes to do it; afterwards only a backup leads back",
+                remedy: "--yes to do it; afterwards only a backup can undo it",
                 refusal: "the cluster stays at level \(level)")
         }
 

@@ -27,6 +27,9 @@ enum UnknownCommand {
         "contexts": "kho context list",
         "create": "kho apply -f FILE",
         "datasets": "kho dataset list",
+        "defrag": "kho node rewrite NODE",
+        "del": "kho delete DATASET KEY",
+        "endpoint": "kho cluster health",
         "follow": "kho watch DATASET --position FILE --follow",
         "info": "kho cluster status",
         "insert": "kho put DATASET KEY FIELD=VALUE",
@@ -56,6 +59,9 @@ enum UnknownCommand {
         "users": "kho principal list",
     ]
 
+    /// Verbs for which the groups of catalogue objects have `apply`.
+    private static let applying: [String] = ["add", "create", "edit", "new", "set", "update"]
+
     /// A word that is a command in more places than this says too little.
     private static let pathsMax = 4
 
@@ -76,7 +82,7 @@ enum UnknownCommand {
                 let group = (["kho"] + path).joined(separator: " ")
                 return .usage(
                     "\(group) has no command \"\(word)\"",
-                    remedy: remedy(word, path, commands.map(\.name)).map(Message.relayed) ?? "\(group) --help")
+                    remedy: remedy(word, path, commands.map(\.name)) ?? "\(group) --help")
             }
             path.append(next.name)
             commands = subcommands(of: next.command)
@@ -92,7 +98,16 @@ enum UnknownCommand {
         return .usage("\(option) must come after the command", remedy: "kho \(command) --help")
     }
 
-    private static func remedy(_ word: String, _ path: [String], _ neighbours: [String]) -> String? {
+    private static func remedy(_ word: String, _ path: [String], _ neighbours: [String]) -> Message? {
+        guard !path.isEmpty, applying.contains(word), neighbours.contains("apply") else {
+            return command(for: word, path, neighbours).map(Message.relayed)
+        }
+        return path == ["dataset"]
+            ? "kho apply -f FILE; kho dataset infer TABLE proposes that file for a workbook, CSV or JSON"
+            : "kho apply -f FILE"
+    }
+
+    private static func command(for word: String, _ path: [String], _ neighbours: [String]) -> String? {
         if let command = known[(path + [word]).joined(separator: " ")] { return command }
         let paths = paths(of: word, in: Kho.all, below: "kho")
         if (1...pathsMax).contains(paths.count) { return paths.joined(separator: " or ") }
@@ -107,7 +122,7 @@ enum UnknownCommand {
         }
     }
 
-    private static func subcommands(of command: any ParsableCommand.Type) -> [Kho.Named] {
+    static func subcommands(of command: any ParsableCommand.Type) -> [Kho.Named] {
         command.configuration.subcommands.map { ($0._commandName, $0) }
     }
 }

@@ -124,7 +124,7 @@ struct ExportCommand: AsyncParsableCommand {
                 ofFormulas: writer.formulas,
                 remedy: "for a spreadsheet add --bom, or write a workbook: kho export \(arguments) -f \(workbookName)")
         } else if format == .csv, file != nil, Terminal.current().errorsAreTerminal {
-            StandardStreams.note("Excel takes the zeros away from codes in CSV; for Excel: kho export \(arguments) -f \(workbookName)")
+            StandardStreams.note("Excel drops the leading zeros of codes in CSV; for Excel: kho export \(arguments) -f \(workbookName)")
         }
     }
 

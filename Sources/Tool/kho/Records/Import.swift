@@ -75,7 +75,7 @@ struct ImportCommand: AsyncParsableCommand {
         }
         let client = try await transfer.client(toWrite: true)
         defer { client.close() }
-        let dataset = try await client.dataset(named: dataset, mayBeNew: true)
+        let dataset = try await client.dataset(named: dataset, remedy: .datasetMayBeNew)
         let fingerprint = FileFingerprint(of: file)
         var state = ImportState(dataset: dataset.code, file: fingerprint ?? .init(size: 0, modified: 0, prefix: 0))
         state.options = reading.options
@@ -186,7 +186,7 @@ struct ImportCommand: AsyncParsableCommand {
         if state.isMirror {
             StandardStreams.warn("--resume removes no records: repeat the command with --mirror afterwards")
         }
-        StandardStreams.note("continuing behind line \(HumanText.grouped(state.progress.line))")
+        StandardStreams.note("continuing after line \(HumanText.grouped(state.progress.line))")
         guard state.progress.written > 0 else { return }
         StandardStreams.warn("if the earlier lines' records were undone or deleted since, import again without --resume")
     }

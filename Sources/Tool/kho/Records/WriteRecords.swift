@@ -42,7 +42,11 @@ struct WritingOptions: ParsableArguments {
     ) async throws {
         let client = try await cluster.client(toWrite: true)
         defer { client.close() }
-        var dataset = try await client.dataset(named: dataset)
+        var dataset = try await client.dataset(named: dataset, remedy: kind == .put ? remedy(forPutOf: arguments) : nil)
+        if kind == .put, let field = FieldArguments.field(assignedBy: key, in: dataset.schema) {
+            StandardStreams.warn(
+                "\"\(key)\" is taken as the key, not as field \(field.name): kho put DATASET KEY FIELD=VALUE")
+        }
         let index: LogIndex
         do {
             index = try await client.write(to: &dataset, WriteOptions(context: disclosure.context)) { dataset in
@@ -60,6 +64,12 @@ struct WritingOptions: ParsableArguments {
             schema: "kho.write/1",
             body: ["dataset": .string(dataset.code), "key": .string(key), "index": .int(Int64(clamping: index.rawValue))],
             omittedInText: ["index"]))
+    }
+
+    /// The remedy for a put into an unknown dataset. Without fields it is probably `kho put KEY VALUE`.
+    static func remedy(forPutOf arguments: FieldArguments) -> Message {
+        guard arguments == FieldArguments() else { return .datasetMayBeNew }
+        return "kho put DATASET KEY FIELD=VALUE; a record belongs to a dataset and has named fields"
     }
 
     /// With a field's name instead of its number, and without the operation's place, of which there is one only.
