@@ -25,6 +25,7 @@ import Testing
         let index: [String] = (programs[0].children + programs.dropFirst()).map {
             "| [\($0.path)](#\($0.path.replacing(" ", with: "-"))) | \($0.abstract ?? "") |\n"
         }
+        let examples = try ExamplesOfHelp()
         return """
             # Commands
 
@@ -43,7 +44,7 @@ import Testing
             \(connection.map(\.row).joined(separator: "\n"))
             ```
 
-            """ + programs.map { $0.sections(connection) }.joined()
+            """ + programs.map { $0.sections(connection, examples) }.joined()
     }
 }
 
@@ -73,7 +74,7 @@ private struct Command: Decodable {
     }
 
     /// The sections of this command and of those below it.
-    func sections(_ connection: [Argument]) -> String {
+    func sections(_ connection: [Argument], _ examples: ExamplesOfHelp) -> String {
         let shared: [Argument] = shown.contains { $0.flags == ["--context"] } ? shown.filter(connection.contains) : []
         var usage: [String] = [path] + shown.filter { $0.flags.isEmpty || !$0.isOptional }.map(\.synopsis)
         if shown.contains(where: { !$0.flags.isEmpty && $0.isOptional }) { usage.append("[<options>]") }
@@ -83,7 +84,8 @@ private struct Command: Decodable {
             defaultSubcommand.map { "The default subcommand is \($0)." },
         ]
         let rows: String = shown.filter { !shared.contains($0) }.map(\.row).joined(separator: "\n")
-        let parts: [String] = (prose.map { wrapped($0 ?? "", indent: 0) } + [rows]).filter { !$0.isEmpty }
+        let typed: String = examples.lines[path].map { "Examples:\n  " + $0.joined(separator: "\n  ") } ?? ""
+        let parts: [String] = (prose.map { wrapped($0 ?? "", indent: 0) } + [rows, typed]).filter { !$0.isEmpty }
         var text: String = "\n\((superCommands ?? []).count < 2 ? "##" : "###") \(path)\n\n"
         text += "```text\n\(parts.joined(separator: "\n\n"))\n```\n"
         if !shared.isEmpty {
@@ -92,7 +94,7 @@ private struct Command: Decodable {
             let exception: String = lacking.isEmpty ? "" : ", except " + lacking.joined(separator: ", ")
             text += "\nTakes the [connection options](#connection-options)\(exception).\n"
         }
-        return text + children.map { $0.sections(connection) }.joined()
+        return text + children.map { $0.sections(connection, examples) }.joined()
     }
 }
 

@@ -10,8 +10,9 @@ struct KhoHTTP: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "kho-http", abstract: "Serve the repository over HTTP.",
         discussion: """
-            Asks the query nodes of a Kho cluster and keeps nothing but caches. Runs in the foreground until SIGTERM or SIGINT, logs answers to the \
-            standard output and everything else to the standard error. Reloads its certificate files every 5 s, and at SIGHUP.
+            Forwards requests to the query nodes of a Kho cluster, and stores nothing but caches. Runs in the \
+            foreground until SIGTERM or SIGINT, logs answers to the standard output and everything else to the \
+            standard error. Reloads its certificate files every 5 s, and at SIGHUP.
             Exit status: 0 stopped by a signal, 64 wrong usage, 69 port in use, 78 wrong configuration.
             """,
         version: Version.current)
@@ -24,7 +25,7 @@ struct KhoHTTP: ParsableCommand {
 
     @Option(
         name: .long,
-        help: ArgumentHelp("Wait no longer than so many milliseconds for anybody; for tests.", visibility: .private))
+        help: ArgumentHelp("Limit every timeout to this number of milliseconds; for tests.", visibility: .private))
     var patience: Int?
 
     mutating func run() throws {

@@ -12,23 +12,15 @@ struct Kho: ParsableCommand {
         return CommandConfiguration(
             commandName: "kho",
             abstract: "Work with Kho, the shared data repository.",
-            discussion: """
-                Run a repository on this machine; it prints the next commands:
-                    kho start --background
-                Load a spreadsheet into a dataset:
-                    kho import DATASET -f list.xlsx
-                Find records:
-                    kho scan DATASET --where "commune = '07210'"
-
-                \(closingNotes)
-                """,
+            discussion: closingNotes,
             version: "kho \(Version.current)",
             subcommands: named.map { [$0.command] } ?? [],
             groupedSubcommands: named == nil ? groups.map { group in CommandGroup(name: group.title, subcommands: group.commands.map(\.command)) } : [])
     }
 
-    /// The part of the discussion that `kho --help` shows last, after the commands.
+    /// The discussion, which `kho --help` shows last, after the commands.
     static let closingNotes: String = """
+        For the examples of all commands: kho help examples
         \(HelpLayout.connectionHint)
 
         Results are written to the standard output, messages to the standard error.
@@ -82,7 +74,8 @@ enum Main {
     static func main() async {
         do {
             try Tether.becomeProgram()
-            if let page = try HelpLayout.connectionPage(for: Kho.words) ?? ErrorHelp.page(for: Kho.words) { return StandardStreams.write(page) }
+            let topic = HelpLayout.connectionPage(for: Kho.words) ?? HelpExamples.page(for: Kho.words)
+            if let page = try topic ?? ErrorHelp.page(for: Kho.words) { return StandardStreams.write(page) }
             var command = try Kho.parseAsRoot(Kho.words)
             if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()

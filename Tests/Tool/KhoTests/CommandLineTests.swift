@@ -41,7 +41,7 @@ import Testing
     func commonOptionsStandAnywhere(_ line: String) throws {
         let command = try #require(try parsed(line) as? GetCommand)
         #expect(command.records.dataset == "units" && command.key == "01")
-        #expect(command.cluster.context.context == "a" && command.cluster.timeout == TimeSpan(milliseconds: 3_000))
+        #expect(command.cluster.access.contextName == "a" && command.cluster.timeout == TimeSpan(milliseconds: 3_000))
         #expect(command.output.output == .json)
     }
 
@@ -66,7 +66,7 @@ import Testing
 
     @Test func commonOptionsStandBeforeAGroupAndInIt() throws {
         for line in ["--context a cluster status", "cluster --context a status", "cluster status --context a"] {
-            #expect((try parsed(line) as? ClusterCommand.Status)?.cluster.context.context == "a", "\(line)")
+            #expect((try parsed(line) as? ClusterCommand.Status)?.cluster.access.contextName == "a", "\(line)")
         }
     }
 

@@ -61,19 +61,4 @@ import Testing
         #expect(Ending.ending(of: Surprise()).status == 70)
         #expect(Ending.ending(of: ExitCode(2)).status == 2)
     }
-
-    /// Every command explains itself, and no two flags collide.
-    @Test func theWholeTreeOfCommandsIsSound() {
-        var seen = 0
-        func visit(_ command: any ParsableCommand.Type, _ path: [String]) {
-            seen += 1
-            #expect(!command.configuration.abstract.isEmpty, "\(path) says nothing of itself")
-            let ending = Ending.ending(of: CleanExit.helpRequest(command))
-            #expect(ending.status == 0)
-            #expect(ending.output.contains("USAGE: "))
-            for child in command.configuration.subcommands { visit(child, path + [child._commandName]) }
-        }
-        visit(Kho.self, [])
-        #expect(seen > 15)
-    }
 }

@@ -18,7 +18,24 @@ import Testing
         #expect(positions == positions.sorted())
     }
 
-    @Test(arguments: ["--endpoints", "--admin-endpoints", "--cert", "--key", "--ca", "--context", "--timeout"])
+    @Test func aCommandsExamplesFollowItsOptions() {
+        let examples = "Show help information.\n\nEXAMPLES:\n    kho member promote n4\n"
+        #expect(help(MemberCommand.Promote.self).hasSuffix(examples + "\n" + HelpLayout.connectionHint))
+        #expect(help(MemberCommand.Promote.self, "--help-hidden").hasSuffix(examples))
+        #expect(!help(MemberCommand.self).contains("EXAMPLES:"))
+    }
+
+    @Test func onlyTheCommentOfAnExampleIsWrappedAndTranslated() {
+        let command = "    kho scan shops --where \"commune = 'tan-yen'\" --order name --fields name"
+        let page = "    # Read and correct the proposed file before you apply it.\n" + command
+        let english = HelpPage(Localization(.english), columns: 52).translated(page)
+        #expect(english == "    # Read and correct the proposed file before you\n    # apply it.\n" + command)
+        let vietnamese = HelpPage(Localization(.vietnamese), columns: 52).translated(page)
+        #expect(vietnamese.hasPrefix("    # Hãy đọc"))
+        #expect(vietnamese.hasSuffix("\n" + command))
+    }
+
+    @Test(arguments: ["--endpoints", "--admin-endpoints", "--cert", "--cert-key", "--ca", "--context", "--timeout"])
     func aConnectionOptionIsListedOnce(_ name: String) throws {
         let label = name + " <"
         #expect(try #require(HelpLayout.connectionPage(for: ["help", "connection"])).contains(label))
@@ -29,7 +46,7 @@ import Testing
     @Test func optionsWithAMeaningOfTheirOwnStay() {
         #expect(help(ExportCommand.self).contains("--timeout <time>"))
         #expect(help(ExportCommand.self).hasSuffix("kho help connection"))
-        #expect(help(DisclosureCommand.Search.self).contains("--cert-key <file>"))
+        #expect(help(DisclosureCommand.Search.self).contains("--key <key>"))
         #expect(help(ContextCommand.Add.self).contains("--endpoints <hosts>"))
     }
 

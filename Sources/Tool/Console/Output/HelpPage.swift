@@ -52,7 +52,7 @@ package struct HelpPage {
         return nil
     }
 
-    /// A line with a label, its text, or both.
+    /// A line with a label, its text, or both. A line that is indented otherwise is a command, and stays as it is.
     private func beside(_ line: String) -> String {
         let bytes = Array(line.utf8)
         let start = bytes.firstIndex { $0 != UInt8(ascii: " ") } ?? 0
@@ -63,6 +63,7 @@ package struct HelpPage {
         if bytes[start...].starts(with: "See '".utf8) {
             return String(repeating: " ", count: start) + text(from: start)
         }
+        if bytes[start...].starts(with: "# ".utf8) { return comment(text(from: start + 2), indent: start) }
         let margin = String(repeating: " ", count: Self.labelColumns)
         if start == Self.labelColumns {
             return margin + wrapped(text(from: start), indent: Self.labelColumns, behind: Self.labelColumns)
@@ -75,6 +76,13 @@ package struct HelpPage {
             return label + wrapped(text(from: Self.labelColumns), indent: Self.labelColumns, behind: Self.labelColumns)
         }
         return line
+    }
+
+    /// The comment of an example. Each of its lines begins with `#`, so that all can be pasted into a shell.
+    private func comment(_ text: String, indent: Int) -> String {
+        let margin = String(repeating: " ", count: indent) + "# "
+        let lines = HumanText.wrapped(text, to: columns - margin.count).split(separator: "\n")
+        return lines.map { margin + $0 }.joined(separator: "\n")
     }
 
     private func wrapped(_ text: String, indent: Int, behind: Int = 0) -> String {

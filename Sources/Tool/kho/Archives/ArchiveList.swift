@@ -3,6 +3,7 @@ import ClusterAdmin
 import Console
 import Core
 import Records
+import Recovery
 import Replay
 
 extension ArchiveCommand {
@@ -11,8 +12,8 @@ extension ArchiveCommand {
         static let configuration: CommandConfiguration = .init(
             abstract: "List the periods that can be restored, and the gaps.",
             discussion: """
-                Goes by the names of the pieces, and opens only a few. A missing end cannot be detected, so check the \
-                time of the last entry. The exit status is 2 if a file cannot be read, or the cluster has lost the \
+                Reads the file names of the pieces, and opens only a few. A missing end cannot be detected, so check \
+                the time of the last entry. The exit status is 2 if a file cannot be read, or the cluster has lost the \
                 archived history.
                 """, aliases: ["ls"])
         @Argument(help: "Directory of the archive.", completion: .directory)

@@ -11,10 +11,10 @@ extension CatalogueCommand {
             abstract: "Search the listed datasets.",
             discussion: """
                 Every registered system may search. If one dataset is found, or the word is a dataset's code, its \
-                fields are shown too. For example: kho catalogue kinh doanh
+                fields are shown too.
                 """)
         @Argument(
-            help: ArgumentHelp("Words that must all occur; capitals and tone marks do not count.", valueName: "word"))
+            help: ArgumentHelp("Words that must all occur; case and tone marks are ignored.", valueName: "word"))
         var words: [String] = []
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions

@@ -14,7 +14,7 @@ struct DatasetOpenAPI: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "openapi", abstract: "Describe the HTTP interface, to register it with a bus.",
         discussion: """
-            Prints an OpenAPI document. Without a code it serves for all datasets, present and future, and names none. \
+            Prints an OpenAPI document. Without a code, it covers all present and future datasets, and names none. \
             With a code it has all fields of that dataset. kho-http gives each system a document of what it may see, \
             at /v1/openapi.json.
             """)

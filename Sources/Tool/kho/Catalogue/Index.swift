@@ -108,13 +108,13 @@ struct IndexCommand: ParsableCommand {
     /// `kho index advise`
     struct Advise: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Show the costliest questions without an index, and the index that each needs.",
+            abstract: "Show the costliest queries without an index, and the index that each needs.",
             discussion: """
-                Counts since the start of each query node. Paste a line under indexes in the dataset's file, beside \
-                those that are there, and run kho apply. It has the fields of the caller's row condition too, which \
-                follows UNDER. No value of a filter is kept.
+                Queries are counted since the start of each query node. To create an index, add its line under indexes \
+                in the dataset's file, and run kho apply. The index includes the fields of the caller's row condition, \
+                shown after UNDER. No value of a filter is kept.
 
-                The table has the 20 costliest questions; -o json has all.
+                The table has the 20 costliest queries; -o json has all.
                 """)
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions

@@ -10,10 +10,10 @@ extension IndexCommand {
     /// `kho index explain`
     struct Explain: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Show which indexes a principal's question may use, and why not the others.",
+            abstract: "Show which indexes a principal's query may use, and why it cannot use the others.",
             discussion: """
                 A caller reads only ranges of an index in which it may see every entry. The answer comes from the \
-                catalogue; no record is read. Exit status 2 if the question would be refused.
+                catalogue; no record is read. Exit status 2 if the query would be refused.
                 """)
         @Argument(help: "Dataset code.") var dataset: String
         @Option(

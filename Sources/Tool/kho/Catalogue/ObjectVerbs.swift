@@ -20,13 +20,19 @@ struct DeleteObject<Noun: CatalogueNoun>: AsyncParsableCommand {
         switch Noun.kind {
         case .agency: "An agency can be deleted when it has no datasets and no principals."
         case .principal:
-            "A principal can be deleted when none of its agreements is in force; kho principal deactivate bars it at once."
+            """
+            A principal can be deleted when none of its agreements is in force; \
+            kho principal deactivate locks it out at once.
+            """
         case .dataset:
             "A dataset can be deleted when it has no records (kho delete CODE --all, by its owner), when none of its agreements is in force, "
                 + "and when no field takes its values from it."
         case .agreement: "An agreement can be deleted when it is revoked or its term is over."
         case .issuer:
-            "An issuer can be deleted when no principal has an identity there; kho issuer deactivate bars its tokens at once."
+            """
+            An issuer can be deleted when no principal has an identity there; \
+            kho issuer deactivate blocks its tokens at once.
+            """
         case .revocation: "A revocation cannot be deleted."
         case .rules: "Without rules there are no deadlines, and nothing is published."
         }
@@ -69,7 +75,7 @@ extension PrincipalCommand {
         static let configuration = CommandConfiguration(
             abstract: "Let a principal connect again.",
             discussion:
-                "The only way back after kho principal deactivate: a file that says active: true does not bring it about."
+                "Only this command reverses kho principal deactivate. Applying a file with active: true does not."
         )
         @OptionGroup var principal: PrincipalState
         func run() async throws {
@@ -81,7 +87,7 @@ extension PrincipalCommand {
     /// `kho principal deactivate`
     struct Deactivate: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Bar a principal until it is activated again.",
+            abstract: "Lock out a principal until it is activated again.",
             discussion:
                 "Takes effect on all query nodes before the command returns. The last active administrator cannot be deactivated."
         )
@@ -106,9 +112,9 @@ extension IssuerCommand {
     /// `kho issuer activate`
     struct Activate: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Take an issuer's tokens again.",
+            abstract: "Accept an issuer's tokens again.",
             discussion:
-                "The only way back after kho issuer deactivate: a file that says active: true does not bring it about.")
+                "Only this command reverses kho issuer deactivate. Applying a file with active: true does not.")
         @OptionGroup var issuer: IssuerState
         func run() async throws { try await issuer.set(.activate) }
     }

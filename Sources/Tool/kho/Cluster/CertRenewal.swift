@@ -11,8 +11,9 @@ extension CertCommand {
         static let configuration = CommandConfiguration(
             abstract: "Issue certificates again, with the same names and hosts.",
             discussion: """
-                Without names, renews all certificates in the directory that expire within 60 days or belong to an older \
-                authority. Copy the new files over the old ones: nodes take them up within seconds, without a restart.
+                Without names, renews all certificates in the directory that expire within 60 days or belong to an \
+                older authority. Copy the new files over the old ones: nodes reload them within seconds, without a \
+                restart.
 
                 Before a certificate changes its authority, the nodes of the context are asked whether they trust it.
                 """)

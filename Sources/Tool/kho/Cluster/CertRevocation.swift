@@ -13,9 +13,8 @@ extension CertCommand {
         static let configuration = CommandConfiguration(
             abstract: "Lock out lost certificates, by naming their successor.",
             discussion: """
-                All certificates of the same name that were issued before the given one are worth nothing from this moment \
-                on, on every node, also on open connections. First issue the successor (kho cert renew) and copy it to \
-                where it is used.
+                Every node at once refuses all certificates of the same name that were issued before the given one, \
+                also on open connections. First issue the successor (kho cert renew) and copy it to where it is used.
 
                 After the theft of a node's key, change the authority as well (kho cert ca --next): a node that is behind \
                 does not know of the revocation yet.

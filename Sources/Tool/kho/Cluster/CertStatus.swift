@@ -10,7 +10,7 @@ extension CertCommand {
     /// `kho cert status`
     struct Status: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Show all that expires in the running cluster, and which authorities each node trusts.",
+            abstract: "Show the expiry dates in the running cluster, and which authorities each node trusts.",
             discussion: """
                 Lists authorities, nodes, your own certificate, administrators, systems and issuers' keys. A principal \
                 has a date once it has connected to a running node. An authority is named by the start of its SHA-256 \

@@ -15,9 +15,11 @@ struct ClusterCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Show the state of every member.",
             discussion: """
-                LAST and APPLIED are the last log index and the last applied one, LAG is the number of entries behind the newest commit, SYNC p99 the time of a \
-                disk sync (99th percentile), DATA the size of records and log on disk, FULL the share of the disk or of map_size that is used, whichever is larger. With --watch, READS/S and \
-                WRITES/S are requests of clients in a second. The level above the table is raised by kho cluster upgrade. Works without a quorum.
+                LAST is the last log index, and APPLIED the last applied one. LAG is the number of entries that a node \
+                is behind the newest commit. SYNC p99 is the time of a disk sync (99th percentile). DATA is the size \
+                of records and log on disk. FULL is the used share of the disk or of map_size, whichever is larger. \
+                With --watch, READS/S and WRITES/S are client requests per second. The level above the table is raised \
+                by kho cluster upgrade. Works without a quorum.
                 """)
         @Flag(help: "Refresh every 2 seconds until Ctrl-C.")
         var watch = false

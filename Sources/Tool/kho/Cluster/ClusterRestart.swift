@@ -9,12 +9,12 @@ extension ClusterCommand {
         static let configuration = CommandConfiguration(
             abstract: "Restart nodes one after the other, for instance after an upgrade of their packages.",
             discussion: """
-                Query nodes come first and the leader last, after it has handed over. The next node's turn comes when the last \
-                one can answer again and every voter follows. Clients that repeat what fails see no error; those of an only \
-                query node wait until it is back.
+                Query nodes come first and the leader last, after it has handed over. The next node restarts when the \
+                previous one answers again and every voter follows the leader. Clients that retry see no error. If \
+                there is only one query node, they wait until it is back.
 
-                Begins only if every voter follows and systemd runs every node that is to restart. Exit status 2 if not, or if \
-                a node is not back in time: the nodes behind it are not restarted then.
+                Every voter must follow the leader, and systemd must run every node that is to restart. Exit status 2 \
+                if not, or if a node is not back in time: the nodes after it are then not restarted.
 
                 With --timeout, the whole command ends after that time, and names the nodes that are left.
                 """)

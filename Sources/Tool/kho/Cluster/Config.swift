@@ -18,9 +18,11 @@ struct ConfigCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Check a node's configuration file.",
             discussion: """
-                Makes the checks that khod makes at its start, of the configuration, the certificate, its key and the authority. Exit status 78 if something is wrong.
+                Checks the configuration, the certificate, its key and the authority, as khod does at its start. Exit \
+                status 78 if something is wrong.
 
-                Then looks at this machine: ports, open files, clock, free space, and 100 syncs of the disk. These are warnings, since the file may be another machine's.
+                Then checks this machine: ports, open files, clock, free space, and 100 syncs of the disk. These are \
+                warnings, since the file may be another machine's.
                 """)
 
         @Argument(help: "Configuration file of khod (TOML).", completion: .file(extensions: ["toml"]))

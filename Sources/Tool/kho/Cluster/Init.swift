@@ -10,8 +10,6 @@ struct InitCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "init", abstract: "Form a new cluster.",
         discussion: """
-            For example: kho init --nodes n1:7402,n2:7402,n3:7402 --query q1:7402
-
             khod must run on every node, with an empty data directory. Your certificate becomes the first administrator. After a failure, repeat the command: it \
             continues where it stopped. Without --nodes, the admin endpoints of the context are used.
             """)

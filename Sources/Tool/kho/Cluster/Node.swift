@@ -31,8 +31,9 @@ struct NodeCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Prepare a node for maintenance.",
             discussion: """
-                The node hands leadership over and does not lead again while another voter can. A query node sends its clients to the others; if no other answers, it keeps \
-                them. Both until kho node resume or its next start.
+                The node hands leadership over and does not lead again while another voter can. A query node sends its \
+                clients to the others; if no other answers, it keeps them. This lasts until kho node resume or the \
+                node's next start.
                 """)
         @Argument(help: "Member name, or administration address HOST:7402.")
         var node: String

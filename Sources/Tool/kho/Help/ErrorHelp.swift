@@ -1,8 +1,7 @@
 import Console
 import Localization
 
-/// `kho help KHO-2003` and `kho help errors`. All other words after `kho help` name commands, which the argument
-/// parser explains.
+/// `kho help KHO-2003` and `kho help errors`.
 enum ErrorHelp {
     /// The page that these words ask for; nil if they do not ask for errors.
     static func page(

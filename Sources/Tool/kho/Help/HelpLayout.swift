@@ -10,10 +10,11 @@ enum HelpLayout {
     /// The line that replaces the connection options.
     static let connectionHint: String = "For --context and the other connection options: kho help connection"
 
-    /// The page without the connection options, or with the closing notes of `kho --help` at its end.
+    /// The page with its examples, and without the connection options or with the closing notes of `kho --help` last.
     ///
     /// - Parameter page: in English, with `HelpPage.unwrapped` lines.
     static func arranged(_ page: String) -> String {
+        let page = HelpExamples.added(to: page)
         if page.contains(Kho.closingNotes) {
             return page.replacing(Kho.closingNotes + "\n\n", with: "") + "\n\n" + Kho.closingNotes
         }
@@ -47,9 +48,9 @@ enum HelpLayout {
     }
 
     /// Each connection option as a page lists it, from the line feed before its name to the end of its text.
-    private static var connectionRows: [String] {
+    private static let connectionRows: [String] = {
         let rows: [Substring] = ClusterOptions.helpMessage(columns: HelpPage.unwrapped).split(separator: "\n  -")
         // The usage comes before them, and --help after them.
         return rows.dropFirst().dropLast().map { "\n  -" + $0 }
-    }
+    }()
 }

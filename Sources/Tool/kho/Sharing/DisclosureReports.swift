@@ -16,7 +16,7 @@ extension DisclosureCommand {
             discussion: "A steward gets the reads of its own agency's datasets.")
         @Argument(help: ArgumentHelp("A month such as 2026-11, or a year.", valueName: "period"))
         var period: String
-        @Option(help: ArgumentHelp("What has rows of its own, comma-separated.", valueName: "columns"))
+        @Option(help: ArgumentHelp("Columns to group by, comma-separated.", valueName: "columns"))
         var by = "owner,consumer,dataset"
         @Option(help: ArgumentHelp("Query nodes' addresses, for a steward.", valueName: "hosts"))
         var endpoints: String?

@@ -70,7 +70,7 @@ extension ReportCommand {
         static let configuration = CommandConfiguration(
             abstract: "List the reviews, renewals and answers that are due.",
             discussion: "A steward gets the duties of its own agency. The exit status is 2 if a duty is overdue.")
-        @Option(help: ArgumentHelp("List the terms that end within so many days (default: 30).", valueName: "days"))
+        @Option(help: ArgumentHelp("List agreements that end within this many days (default: 30).", valueName: "days"))
         var within: Int64?
         @OptionGroup var selection: Selection
 
