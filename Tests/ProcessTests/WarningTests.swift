@@ -40,6 +40,8 @@ extension ProcessTests {
                 kho: granted fields: name
                 kho: every record
                 kho: valid without an end
+                kho: warning: the consumer can add, change and delete records
+                kho: warning: the agreement has no last day; --until sets one
 
                 """
             let expected = warning + (arguments[1] == "approve" ? granted : "")

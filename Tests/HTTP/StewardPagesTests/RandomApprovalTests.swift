@@ -7,10 +7,10 @@ import Testing
 /// The check page against what the consumer then reads. `KHO_APPROVALS` is the number of approvals, a tenth of it the
 /// number of races, and `KHO_SEED` the first seed.
 @Suite(.serialized, StewardOffice.Scope(queryNodes: 2)) struct RandomApprovalTests {
-    private let approvals: UInt64 = getenv("KHO_APPROVALS").flatMap { UInt64(String(cString: $0)) } ?? 6
-    private let firstSeed: UInt64 = getenv("KHO_SEED").flatMap { UInt64(String(cString: $0)) } ?? 1
-    private let office: StewardOffice
-    private let stewards: [Person]
+    let approvals: UInt64 = getenv("KHO_APPROVALS").flatMap { UInt64(String(cString: $0)) } ?? 6
+    let firstSeed: UInt64 = getenv("KHO_SEED").flatMap { UInt64(String(cString: $0)) } ?? 1
+    let office: StewardOffice
+    let stewards: [Person]
     private let consumer: KhoClient
 
     init() throws {

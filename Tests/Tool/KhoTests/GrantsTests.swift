@@ -1,3 +1,4 @@
+import AdminWire
 import KhoClient
 import Testing
 
@@ -12,9 +13,9 @@ import Testing
             "where": "x = 'v'", "from": "2026-01-01T00:00:00Z", "until": "2027-01-01T17:00:00Z", "recordsADay": 1_500,
         ]
         #expect(
-            Grants.lines(of: agreement).map(\.description) == [
+            Grants.lines(of: SeenAgreement(agreement)).map(\.description) == [
                 "agreement g grants a/s access to dataset d:", "granted actions: get, scan", "granted fields: x, y",
-                "records where x = 'v'", "valid from 2026-01-01 07:00:00 (UTC+7) until 2027-01-01",
+                "records where x = 'v'", "valid from 2026-01-01T07:00:00+07:00 until 2027-01-01",
                 "at most 1,500 records with personal data a day",
             ])
     }
@@ -24,7 +25,7 @@ import Testing
             "code": "g", "dataset": "d", "consumerAgency": "a", "actions": ["get"], "fields": [],
         ]
         #expect(
-            Grants.lines(of: agreement).map(\.description) == [
+            Grants.lines(of: SeenAgreement(agreement)).map(\.description) == [
                 "agreement g grants a/* access to dataset d:", "granted actions: get", "granted fields: –",
                 "every record", "valid without an end",
             ])
@@ -36,7 +37,8 @@ import Testing
             ["consumer": "a/s", "state": "suspended"], ["consumer": "a/t", "state": "approved"],
             ["consumerAgency": "b", "state": "approved"],
         ]
-        #expect(Grants.approved(all, for: ["agency": "a", "code": "s", "role": "consumer"]) == Array(all[..<2]))
+        let own = Grants.approved(all, for: ["agency": "a", "code": "s", "role": "consumer"])
+        #expect(own.map(\.document) == Array(all[..<2]))
         #expect(Grants.approved(all, for: ["agency": "a", "code": "w", "role": "gateway"]).isEmpty)
     }
 }

@@ -1,3 +1,4 @@
+import AdminWire
 import ArgumentParser
 import Console
 import KhoClient
@@ -41,10 +42,8 @@ import Testing
         #expect(try VerbRequest(.approve).with(.until, moment: typed).members.first?.value == .string(sent))
     }
 
-    @Test func anApprovalSaysWhatStillKeepsTheConsumerOut() {
+    @Test func aListTellsOfNoPauseThatIsOver() {
         let pause: Document = ["from": "2027-02-28T17:00:00Z", "until": "2027-03-02T17:00:00Z"]
-        let agreements: [Document] = [["term": "current"], ["term": "past"], ["term": "current", "pause": pause]]
-        #expect(agreements.map { StewardReports.obstacles(to: $0).count } == [0, 1, 2])
         let listed: [Document] = [["code": "d", "meta": ["pause": pause]]]
         #expect([0, Int64.max].map { StewardReports.pauses(among: listed, of: .dataset, now: $0).count } == [1, 0])
     }
@@ -92,7 +91,8 @@ import Testing
             "announced": ["reason": "no such agreement"],
         ]
         let vietnamese = Localization(.vietnamese)
-        let told = StewardReports.pauses(of: ["code": "g", "dataset": "d", "datasetPause": pause], in: vietnamese)
+        let agreement = SeenAgreement(["code": "g", "dataset": "d", "datasetPause": pause])
+        let told = StewardReports.pauses(of: agreement, in: vietnamese)
         let text = told.map(vietnamese.text).joined()
         #expect(told.count == 1 && text.hasPrefix("tập dữ liệu d "), "\(text)")
         #expect(text.contains("hết 02/03/2027") && text.hasSuffix("\"no such agreement\""), "\(text)")

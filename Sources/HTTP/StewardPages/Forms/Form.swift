@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import HTTPGateway
 import Localization
@@ -68,12 +69,12 @@ struct FormSubject: Sendable {
     /// Its state and stamps, for a steward whose form is out of date.
     let state: HTML
 
-    init(_ agreement: Agreement, _ words: Words) {
+    init(_ agreement: SeenAgreement, _ words: Words) {
         code = agreement.code
         section = words.crumb(.agreements)
         page = Crumb(
             title: "\(agreement.datasetName) – \(words.consumer(agreement))", path: agreement.path)
-        seen = agreement.document.text("seen")
+        seen = agreement.seen ?? ""
         let pause: HTML = agreement.isOver ? "" : words.notice(agreement.pause)
         state = "<p>\(words.tag(agreement))</p>\(words.history(agreement))\(pause)"
     }
@@ -89,8 +90,8 @@ struct FormSubject: Sendable {
 
 extension Words {
     /// Says that the agreement's state does not allow a change; nil in these states.
-    func obstacle(_ agreement: Agreement, unless states: [String]) -> String? {
-        guard !states.contains(agreement.document.text("state")) else { return nil }
+    func obstacle(_ agreement: SeenAgreement, unless states: [SeenAgreement.State?]) -> String? {
+        guard !states.contains(agreement.state) else { return nil }
         let state: String = standing(agreement)
         return say("This is not possible, because the status is now: \(state).")
     }

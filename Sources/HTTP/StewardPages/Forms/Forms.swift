@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import HTTPGateway
 
@@ -30,14 +31,15 @@ enum Forms {
         }
     }
 
-    private static func form(_ verb: String, of agreement: Agreement, _ visit: Visit) async throws(Problem) -> any Form
-    {
+    private static func form(
+        _ verb: String, of agreement: SeenAgreement, _ visit: Visit
+    ) async throws(Problem) -> any Form {
         let isOwner: Bool = agreement.owner == visit.agency.code
         guard isOwner != (verb == "withdraw") else { throw .nothingHere }
         switch verb {
         case "approve", "resume":
             let records: OwnRecords = try await OwnRecords(of: agreement, visit)
-            let all: [Agreement] = try await visit.agreements(about: agreement.dataset)
+            let all: [SeenAgreement] = try await visit.agreements(about: agreement.dataset)
             return ApprovalForm(agreement: agreement, records: records, neighbours: all, resumes: verb == "resume")
         case "pause": return PauseForm(visit, agreement: agreement)
         default:

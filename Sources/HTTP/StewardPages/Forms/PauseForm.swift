@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import HTTPGateway
 import Reports
@@ -9,11 +10,11 @@ struct PauseForm: Form {
     let subject: FormSubject
     let isGuarded: Bool = true
     /// Nil for a dataset's pause.
-    private let agreement: Agreement?
+    private let agreement: SeenAgreement?
     private let datasetName: String
-    private let pending: Pause?
+    private let pending: SeenPause?
 
-    init(_ visit: Visit, agreement: Agreement) {
+    init(_ visit: Visit, agreement: SeenAgreement) {
         self.visit = visit
         self.agreement = agreement
         verb = .pauseAgreement
@@ -37,7 +38,7 @@ struct PauseForm: Form {
         if pending?.announced.isBySteward == false {
             return say("The data centre has announced this pause, and only it can change it.")
         }
-        return agreement.flatMap { words.obstacle($0, unless: ["approved", "suspended"]) }
+        return agreement.flatMap { words.obstacle($0, unless: [.approved, .suspended]) }
     }
 
     var initial: FormData {
@@ -77,7 +78,7 @@ struct PauseForm: Form {
         var parts: [HTML] = ["<p>\(effect)</p>\n"]
         if pending != nil {
             parts += [words.notice(pending), Controls.button(say("Cancel the pause"), step: "end")]
-        } else if agreement?.document.text("state") == "approved" {
+        } else if agreement?.state == .approved {
             parts.append(suspensionInstead)
         }
         let today: String = words.day(visit.today)

@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import HTTPGateway
 import Reports
@@ -8,7 +9,7 @@ struct StopForm: Form {
 
     let visit: Visit
     let stop: Stop
-    let agreement: Agreement
+    let agreement: SeenAgreement
     let isGuarded: Bool = false
 
     var subject: FormSubject { FormSubject(agreement, words) }
@@ -33,12 +34,12 @@ struct StopForm: Form {
 
     var obstacle: String? {
         switch stop {
-        case .refuse, .withdraw: words.obstacle(agreement, unless: ["proposed"])
+        case .refuse, .withdraw: words.obstacle(agreement, unless: [.proposed])
         // The owner's suspension keeps an administrator from lifting its own without a letter.
         case .suspend where agreement.suspended?.isBySteward != true:
-            words.obstacle(agreement, unless: ["approved", "suspended"])
-        case .suspend: words.obstacle(agreement, unless: ["approved"])
-        case .revoke: words.obstacle(agreement, unless: ["approved", "suspended", "ended"])
+            words.obstacle(agreement, unless: [.approved, .suspended])
+        case .suspend: words.obstacle(agreement, unless: [.approved])
+        case .revoke: words.obstacle(agreement, unless: [.approved, .suspended, .ended])
         }
     }
 
@@ -75,7 +76,7 @@ struct StopForm: Form {
         if joinsSuspension { return "\(parts)" }
         if stop == .suspend {
             parts.append(alternative("pause", say("For planned work, announce a pause instead: it ends by itself.")))
-        } else if stop == .revoke, agreement.document.text("state") == "approved" {
+        } else if stop == .revoke, agreement.state == .approved {
             parts.append(suspensionInstead)
         }
         let label: String = stop == .refuse ? say("Reason") : say("Reason (optional)")
@@ -97,7 +98,7 @@ struct StopForm: Form {
 
 extension Form {
     /// What the consumer's agency can still read, since an owner who stops one agreement may believe that nothing is.
-    func rights(beside agreement: Agreement) async -> [String] {
+    func rights(beside agreement: SeenAgreement) async -> [String] {
         guard let dataset = try? visit.own(agreement.dataset),
             let all = try? await visit.agreements(about: dataset.code)
         else { return [say("Their other agreements could not be checked.")] }

@@ -1,3 +1,4 @@
+import AdminWire
 import HTTPGateway
 import Records
 import Reports
@@ -9,7 +10,7 @@ extension Words {
         return "<span class=\"tag\(tone)\">\(sensitivity(name))</span>"
     }
 
-    func tag(_ agreement: Agreement) -> HTML {
+    func tag(_ agreement: SeenAgreement) -> HTML {
         let tone: String =
             switch agreement.standing {
             case .inForce, .notBegun: " good"
@@ -21,8 +22,8 @@ extension Words {
     }
 
     /// The key comes first, since whoever reads a record learns it.
-    func fieldTable(key: Field, _ fields: [Field]) -> HTML {
-        func row(_ field: Field, _ note: HTML) -> HTML {
+    func fieldTable(key: SeenField, _ fields: [SeenField]) -> HTML {
+        func row(_ field: SeenField, _ note: HTML) -> HTML {
             """
             <tr><th scope="row">\(isolated: field.title)\(note)</th>
             <td>\(tag(sensitivity: field.sensitivity))</td></tr>
@@ -40,7 +41,7 @@ extension Words {
     }
 
     /// The stamps with their reasons, the oldest first.
-    func history(_ agreement: Agreement) -> HTML {
+    func history(_ agreement: SeenAgreement) -> HTML {
         let lines: [HTML] = agreement.stamps.map { "<p>\(isolated: stamp($0))</p>\(Markup.quotation($0.reason))\n" }
         guard agreement.isSuspendedByBoth else { return "\(lines)" }
         let both: String = say("The providing agency has suspended it too. Resuming it needs that agency's new letter.")
@@ -48,13 +49,13 @@ extension Words {
     }
 
     /// The link to the form for pauses; nothing if the pause is the data centre's, which a steward cannot change.
-    func verb(for pause: Pause?, link: String, _ effect: String) -> HTML {
+    func verb(for pause: SeenPause?, link: String, _ effect: String) -> HTML {
         guard let pause else { return Markup.verb(say("Pause"), link: link, effect) }
         return pause.announced.isBySteward ? Markup.verb(say("Change or end the pause"), link: link, effect) : ""
     }
 
     /// A pause that is announced or in force; nothing for nil.
-    func notice(_ pause: Pause?) -> HTML {
+    func notice(_ pause: SeenPause?) -> HTML {
         guard let pause else { return "" }
         return """
             <div class="notice"><p><b>\(period(of: pause))</b></p>

@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import HTTPGateway
 import Localization
@@ -53,7 +54,7 @@ extension Words {
         }
     }
 
-    func standing(_ agreement: Agreement) -> String {
+    func standing(_ agreement: SeenAgreement) -> String {
         switch agreement.standing {
         case .waiting: say("waiting for an answer")
         case .notBegun: say("approved, not yet begun")
@@ -68,12 +69,12 @@ extension Words {
     }
 
     /// The agency that gets the data, and its system if only one does.
-    func consumer(_ agreement: Agreement) -> String {
+    func consumer(_ agreement: SeenAgreement) -> String {
         agreement.systemName.map { "\(agreement.consumerAgencyName) (\($0))" } ?? agreement.consumerAgencyName
     }
 
     /// What was done, by whom and when. The node names a person only to that person's agency.
-    func stamp(_ stamp: Stamp) -> String {
+    func stamp(_ stamp: SeenStamp) -> String {
         let post: String =
             stamp.isBySteward ? say("the steward \(stamp.principal)") : say("the administrator \(stamp.principal)")
         let (who, when): (String, String) = (stamp.person ?? post, time(stamp.time))
@@ -89,7 +90,7 @@ extension Words {
         }
     }
 
-    func period(of pause: Pause) -> String {
+    func period(of pause: SeenPause) -> String {
         let (first, last): (String, String) = (start(pause.from), end(pause.until))
         return say("Pause from \(first) until \(last)")
     }

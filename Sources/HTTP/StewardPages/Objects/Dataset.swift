@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import Localization
 
@@ -10,38 +11,19 @@ struct Dataset: Sendable {
     var ownerName: String { document.filled("ownerName") ?? owner }
     var sharingClass: String { document.text("class") }
     var about: Document { document["about"] ?? .null }
-    var key: Field { Field.key(of: document) }
-    var fields: [Field] { document.list("fields").map(Field.init) }
+    var key: SeenField { SeenField(keyOf: document) }
+    var fields: [SeenField] { document.list("fields").map { SeenField($0) } }
 
     /// Like the next three, only `agency` tells it.
     var isListed: Bool { document["listed"]?.bool == true }
-    var reviewed: Stamp? { document["reviewed"].map(Stamp.init) }
-    var confirmed: Stamp? { document["confirmed"].map(Stamp.init) }
-    var pause: Pause? { document["pause"].map(Pause.init) }
+    var reviewed: SeenStamp? { SeenStamp("reviewed", of: document) }
+    var confirmed: SeenStamp? { SeenStamp("confirmed", of: document) }
+    var pause: SeenPause? { SeenPause("pause", of: document) }
 
     /// The official name in both languages, as agreements and letters have it.
     var name: String { document.filled("name") ?? code }
 
     func description(in language: Language) -> String? {
         (language == .english ? about.filled("descriptionEnglish") : nil) ?? about.filled("description")
-    }
-}
-
-/// A field or the key.
-struct Field: Sendable {
-    let document: Document
-
-    var name: String { document.text("name") }
-    /// The name, if it has no title.
-    var title: String { document.filled("title") ?? name }
-    var kind: String { document.text("kind") }
-    var sensitivity: String { document.text("sensitivity") }
-
-    /// The key of a dataset's document.
-    static func key(of dataset: Document) -> Field {
-        Field(document: [
-            "name": .string(dataset.filled("key") ?? "key"), "title": .string(dataset.text("keyTitle")),
-            "kind": "string", "sensitivity": .string(dataset.text("keySensitivity")),
-        ])
     }
 }

@@ -1,3 +1,4 @@
+import AdminWire
 import HTTPGateway
 import Reports
 
@@ -6,7 +7,7 @@ struct AgreementList {
     let visit: Visit
 
     func page() async throws(Problem) -> WebResponse {
-        let all: [Agreement] = try await visit.agreements()
+        let all: [SeenAgreement] = try await visit.agreements()
         let (title, none): (String, String) = (visit.words.crumb(.agreements).title, visit.say("None yet."))
         let given: [HTML] = cards(all.filter { $0.owner == visit.agency.code })
         let received: [HTML] = cards(all.filter { $0.owner != visit.agency.code })
@@ -20,14 +21,14 @@ struct AgreementList {
     }
 
     /// Those that wait come first, and those that are over last.
-    func cards(_ agreements: [Agreement]) -> [HTML] {
+    func cards(_ agreements: [SeenAgreement]) -> [HTML] {
         agreements.sorted { ($0.standing, $0.dataset, $0.code) < ($1.standing, $1.dataset, $1.code) }.map {
             card($0, facts: "\(visit.words.tag($0)) \($0.code)")
         }
     }
 
     /// Names the dataset and the other party.
-    func card(_ agreement: Agreement, facts: HTML) -> HTML {
+    func card(_ agreement: SeenAgreement, facts: HTML) -> HTML {
         let consumer: String = visit.words.consumer(agreement)
         let party: String =
             agreement.owner == visit.agency.code

@@ -1,15 +1,16 @@
+import AdminWire
 import HTTPGateway
 import Reports
 
 /// `/agreements/CODE`: the terms, the stamps, and what the steward can do next.
 struct AgreementPage {
     private let visit: Visit
-    private let agreement: Agreement
+    private let agreement: SeenAgreement
     /// Which records it gives, in words.
     private let records: HTML
 
     init(_ code: String, _ visit: Visit) async throws(Problem) {
-        let agreement: Agreement = try await visit.agreement(code)
+        let agreement: SeenAgreement = try await visit.agreement(code)
         self.visit = visit
         self.agreement = agreement
         if let condition = agreement.condition {

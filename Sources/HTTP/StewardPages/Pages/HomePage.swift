@@ -9,7 +9,7 @@ import Wire
 struct HomePage {
     private let visit: Visit
     /// Proposals come from here, since there are no duties without rules.
-    private let agreements: [Agreement]
+    private let agreements: [SeenAgreement]
     private let duties: [Duty]
 
     /// How far the page looks back for answers, and ahead for duties and ends of terms: 30 days.
@@ -24,7 +24,7 @@ struct HomePage {
 
     private var words: Words { visit.words }
     private var list: AgreementList { AgreementList(visit: visit) }
-    private var received: [Agreement] { agreements.filter { $0.owner != visit.agency.code } }
+    private var received: [SeenAgreement] { agreements.filter { $0.owner != visit.agency.code } }
 
     /// The title counts what waits, so that a browser's tab shows it.
     var response: WebResponse {
@@ -48,7 +48,7 @@ struct HomePage {
 
     /// The oldest first.
     private var requests: [HTML] {
-        let waiting: [Agreement] = agreements.filter { $0.owner == visit.agency.code && $0.standing == .waiting }
+        let waiting: [SeenAgreement] = agreements.filter { $0.owner == visit.agency.code && $0.standing == .waiting }
         return waiting.sorted { ($0.proposed?.time ?? 0) < ($1.proposed?.time ?? 0) }.map { agreement -> HTML in
             let duty: Duty? = duties.first { $0.kind == .answer && $0.agreement == agreement.code }
             let tag: HTML = duty.map(deadline) ?? words.tag(agreement)

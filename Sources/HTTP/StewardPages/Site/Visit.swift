@@ -39,9 +39,9 @@ struct Visit: Sendable {
     }
 
     /// The agreements that the agency has given and received, or those about one dataset.
-    func agreements(about dataset: String? = nil) async throws(Problem) -> [Agreement] {
+    func agreements(about dataset: String? = nil) async throws(Problem) -> [SeenAgreement] {
         try await caller.pages(of: .agreements, AgreementQuery(dataset: dataset).document)
-            .flatMap { $0.list("agreements") }.map(Agreement.init)
+            .flatMap { $0.list("agreements") }.map { SeenAgreement($0) }
     }
 
     /// The listed datasets that have all these words.
@@ -51,10 +51,10 @@ struct Visit: Sendable {
     }
 
     /// Like the next two, throws the same for a hidden object as for a missing one.
-    func agreement(_ code: String) async throws(Problem) -> Agreement {
+    func agreement(_ code: String) async throws(Problem) -> SeenAgreement {
         let answer: Document = try await call(.agreements, AgreementQuery(code: code).document)
         guard let found = answer.list("agreements").first else { throw .nothingHere }
-        return Agreement(document: found)
+        return SeenAgreement(found)
     }
 
     func listed(_ code: String) async throws(Problem) -> Dataset {
@@ -97,5 +97,12 @@ extension Caller {
             pages.append(try await steward(method, .object((body.members ?? []) + [Document.Member("after", next)])))
         }
         return pages
+    }
+}
+
+extension Document {
+    /// An answer that has a type of its own.
+    func decoded<Answer: AdminObject>() throws(Problem) -> Answer {
+        do { return try Answer(document: self) } catch { throw Problem(.internal) }
     }
 }

@@ -1,3 +1,4 @@
+import AdminWire
 import Console
 import Core
 import KhoClient
@@ -12,31 +13,30 @@ package enum AgreementRows {
     ]
 
     /// Why an agreement is not in force, where its state does not say that; nil otherwise.
-    static let term: @Sendable (Document) -> String? = { agreement in
-        if (agreement["meta"] ?? agreement)["decided"]?["act"] == "withdraw" { return "withdrawn" }
-        if (agreement["meta"] ?? agreement)["decided"]?["act"] == "refuse" { return "refused" }
-        guard let state = agreement["state"]?.string, ["proposed", "approved", "suspended"].contains(state) else {
-            return nil
+    static let term: @Sendable (Document) -> String? = { row in
+        let agreement = SeenAgreement(row)
+        if agreement.decided?.act == "withdraw" { return "withdrawn" }
+        if agreement.decided?.act == "refuse" { return "refused" }
+        return switch (agreement.state, agreement.term) {
+        case (.proposed?, .past?), (.approved?, .past?), (.suspended?, .past?): "expired"
+        case (.approved?, _) where agreement.isPaused: "paused"
+        case (.approved?, .future?): "not yet valid"
+        default: nil
         }
-        if agreement["term"] == "past" { return "expired" }
-        if agreement["paused"] == true, state == "approved" { return "paused" }
-        return agreement["term"] == "future" && state == "approved" ? "not yet valid" : nil
     }
 
     /// Agreements with the members `term` (`past`, `current` or `future`), `inForce` and, during a pause, `paused`, at
     /// a time of the log in milliseconds.
     static func withTerms(_ agreements: [Document], at now: Int64) -> [Document] {
-        agreements.map { agreement in
-            func time(_ name: String) -> Int64? { agreement[name]?.string.flatMap { TimestampText.parse($0) } }
-            let term = (time("until") ?? .max) <= now ? "past" : (time("from") ?? .min) > now ? "future" : "current"
-            func pause(_ name: String) -> Int64? {
-                agreement["meta"]?["pause"]?[name]?.string.flatMap { TimestampText.parse($0) }
-            }
-            let isPaused = (pause("from") ?? .max) <= now && now < (pause("until") ?? .min)
-            let isInForce = term == "current" && agreement["state"] == "approved" && !isPaused
+        agreements.map { row in
+            let agreement = SeenAgreement(row)
+            let term: SeenAgreement.Term =
+                (agreement.until ?? .max) <= now ? .past : (agreement.from ?? .min) > now ? .future : .current
+            let isPaused = agreement.pause.map { $0.from <= now && now < $0.until } ?? false
+            let isInForce = term == .current && agreement.state == .approved && !isPaused
             let paused: [Document.Member] = isPaused ? [.init("paused", true)] : []
-            return .object(
-                (agreement.members ?? []) + [.init("term", .string(term)), .init("inForce", .bool(isInForce))] + paused)
+            let added: [Document.Member] = [.init("term", .string(term.rawValue)), .init("inForce", .bool(isInForce))]
+            return .object((row.members ?? []) + added + paused)
         }
     }
 
@@ -45,8 +45,8 @@ package enum AgreementRows {
     package static func withTerms(_ agreements: [Document], _ administration: Administration) async throws(CommandError)
         -> [Document]
     {
-        guard agreements.contains(where: { $0["from"] != nil || $0["until"] != nil || $0["meta"]?["pause"] != nil })
-        else { return withTerms(agreements, at: 0) }
+        let isTimed = agreements.map { SeenAgreement($0) }.contains { ($0.from ?? $0.until) != nil || $0.pause != nil }
+        guard isTimed else { return withTerms(agreements, at: 0) }
         let status = try await ClusterStatus.take(administration)
         return withTerms(agreements, at: status.nodes.compactMap { $0.replica?.logTime }.max() ?? 0)
     }

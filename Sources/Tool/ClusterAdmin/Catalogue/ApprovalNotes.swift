@@ -1,71 +1,152 @@
+import AdminWire
+import Catalogue
+import Console
 import KhoClient
 import Localization
+import Reports
 
-/// What an owner is told of an approval, or of its dry run.
+/// Tells an owner on the standard error what an approval grants, and words its `ApprovalWarning`s.
+///
+/// It asks the nodes for what the approval's answer lacks. Older nodes cannot tell, and then it warns of less.
 package struct ApprovalNotes {
-    private let answer: Document
-    private var agreement: Document { answer["agreement"] ?? .null }
+    /// A step of a count takes some 250 ms, so a dry run looks for a record as long as the stewards' pages do.
+    private static let countStepsMax: Int = 12
 
-    /// Takes the answer of `agreement.approve` or of its `preview`.
-    package init(_ answer: Document) { self.answer = answer }
+    private let code: String
+    private let access: ClusterAccess
 
-    /// What is granted. A dry run adds what the consumer already has.
-    package var lines: [Message] {
-        var lines: [Message] = Grants.lines(of: agreement)
-        guard answer["dryRun"] == true else { return lines }
-        let consumer: String = agreement["consumer"]?.string ?? Self.text(agreement["consumerAgency"]) + "/*"
-        let (code, dataset) = (Self.text(agreement["code"]), Self.text(agreement["dataset"]))
-        lines[0] = "agreement \(code) would grant \(consumer) access to dataset \(dataset):"
-        for system in answer["systems"]?.array ?? [] where system["filter"] != agreement["where"] {
-            guard let filter = system["filter"]?.string else { continue }
-            lines.append("\(Self.text(system["code"])) would get the records where \(filter)")
-        }
-        lines += (answer["otherGrants"]?.array ?? []).map(Self.line)
-        return lines + ["to approve only if it is still as shown, add --seen \(Self.text(answer["seen"]))"]
+    package init(of code: String, _ access: ClusterAccess) {
+        self.code = code
+        self.access = access
     }
 
-    /// What the owner may not have meant.
-    package var warnings: [Message] {
-        var warnings: [Message] = Self.keyWarnings(of: agreement)
-        for system in answer["systems"]?.array ?? [] where system["records"] == "none" {
-            let code: String = Self.text(system["code"])
-            warnings.append("\(code) would get no record: the condition names a missing attribute or a deleted field")
-        }
-        for finding in answer["selfOpening"]?.array ?? [] {
-            let (fields, opens) = (Self.text(finding["fields"]), Self.text(finding["opens"]))
-            warnings.append("by writing \(fields), the consumer can make agreement \(opens) show further records")
-        }
-        return warnings
+    /// The agreement as its stewards see it now.
+    package func agreement() async -> SeenAgreement? {
+        (try? await StewardPort(access).agreements(code: code))?.first.map { SeenAgreement($0) }
     }
 
-    /// Says that the agreement gives personal keys, if it does.
-    package static func keyWarnings(of agreement: Document) -> [Message] {
-        let (key, sensitivity) = (text(agreement["key"]), text(agreement["keySensitivity"]))
-        guard ["personal", "sensitive"].contains(sensitivity), reads(agreement) else { return [] }
-        guard agreement["actions"]?.array?.contains("scan") == true else {
-            return ["the key \(key) is \(sensitivity), and the consumer can find out which keys exist"]
+    /// Tells of an approval or its dry run.
+    ///
+    /// - Parameters:
+    ///   - answer: nil if the approval was a change of the catalogue, whose own warnings have been printed.
+    ///   - asked: the actions before the approval, if it has narrowed them.
+    package func tell(_ answer: Document?, asked: [String]) async {
+        if let answer, answer["dryRun"] == true {
+            let preview = ApprovalPreview(answer)
+            Self.lines(of: preview).forEach(StandardStreams.note)
+            return await warn(of: preview, asked: asked, findsNoRecord: await findsNoRecord(preview))
         }
-        return ["the key \(key) is \(sensitivity), and with scan the consumer can download the keys"]
+        var stored = answer?["agreement"]
+        if let stored {
+            Grants.lines(of: SeenAgreement(stored)).forEach(StandardStreams.note)
+        } else if let administration = try? StewardPort(access).administration {
+            await Grants(administration: administration).tell(ofAgreement: code)
+        } else {
+            StandardStreams.warn("the rights could not be read; kho agreement show \(code)")
+        }
+        // Only a preview has the consumer's other rights. That of a repeated approval shows what now holds.
+        if let again = try? await StewardPort(access).use(.approve, ["code": .string(code)], isDryRun: true) {
+            let members = (again.members ?? []).filter { answer != nil || $0.name != "selfOpening" }
+            return await warn(of: ApprovalPreview(.object(members)), asked: asked)
+        }
+        if stored == nil { stored = await agreement()?.document }
+        if let stored { await warn(of: ApprovalPreview(["agreement": stored])) }
     }
 
-    /// Whether the agreement has a reading action, each of which reveals keys.
-    static func reads(_ agreement: Document) -> Bool {
-        (agreement["actions"]?.array ?? []).contains { $0 != "write" && $0 != "probe" }
+    /// Prints the warnings of a preview.
+    package func warn(of preview: ApprovalPreview, asked: [String] = [], findsNoRecord: Bool = false) async {
+        let agreement = preview.agreement
+        let fields = agreement.actions.contains("write") ? await fieldNames(of: agreement.dataset) : []
+        let all = ApprovalWarning.all(of: preview, asked: asked, datasetFields: fields, findsNoRecord: findsNoRecord)
+        for warning in all {
+            if warning == .paused { StewardReports.pauses(of: agreement).forEach(StandardStreams.note) }
+            StandardStreams.warn(Self.sentence(warning, key: agreement.key))
+        }
     }
 
-    private static func line(of grant: Document) -> Message {
-        let (actions, fields) = (text(grant["actions"]), text(grant["fields"]))
-        guard let code = grant["agreement"]?.string else {
-            return "the dataset's class already grants \(actions) on \(fields)"
+    private static func sentence(_ warning: ApprovalWarning, key: SeenField) -> Message {
+        switch warning {
+        case .allKeys(byCounting: false):
+            "the key \(key.name) is \(key.sensitivity), and with scan the consumer can download the keys"
+        case .allKeys(byCounting: true):
+            "the key \(key.name) is \(key.sensitivity), and with count the consumer can spell out the keys by prefix"
+        case .keysCanBeTried:
+            "the key \(key.name) is \(key.sensitivity), and the consumer can find out which keys exist"
+        case .personalFields(let fields): "the agreement gives personal data: \(list(fields.map(\.name)))"
+        case .systemGetsNothing(let system):
+            "\(system.code) would get no record: the condition names a missing attribute or a deleted field"
+        case .noRecord: "the agreement gives no record at present; check its condition"
+        case .writes(wholeRecords: true): "the consumer can add, change and delete records"
+        case .writes(wholeRecords: false): "the consumer can change the granted fields"
+        case .exportWithoutScan: "the action export allows nothing; only an agreement with scan allows an export"
+        case .noLastDay: "the agreement has no last day; --until sets one"
+        case .limitWithoutEffect: "the daily limit has no effect: it counts only personal data, and none is given"
+        case .otherRightsGiveFields(let fields): "the consumer's other rights give further fields: \(list(fields))"
+        case .otherRightsGiveAllRecords: "the consumer's other rights cover all records, despite the condition"
+        case .otherRightsAllow(let actions): "the consumer's other rights allow what is refused here: \(list(actions))"
+        case .otherRightsHaveNoLimit: "the daily limit does not count what the consumer reads by its other rights"
+        case .selfOpening(let fields, let code):
+            "by writing \(list(fields)), the consumer can make agreement \(code) show further records"
+        case .termIsOver: "its term is over, so it grants nothing"
+        case .paused: "an approval ends no pause; pause --cancel does"
         }
-        guard let condition = grant["where"]?.string else {
-            return "agreement \(code) already grants \(actions) on \(fields)"
-        }
-        return "where \(condition), agreement \(code) already grants \(actions) on \(fields)"
     }
 
-    /// A text, or the texts of a list.
-    private static func text(_ value: Document?) -> String {
-        value?.string ?? (value?.array ?? []).compactMap(\.string).joined(separator: ", ")
+    /// What a dry run says: what would be granted, and what the consumer already has.
+    private static func lines(of preview: ApprovalPreview) -> [Message] {
+        let agreement = preview.agreement
+        var lines = Grants.lines(of: agreement)
+        lines[0] =
+            "agreement \(agreement.code) would grant \(agreement.consumer) access to dataset \(agreement.dataset):"
+        for system in preview.systems {
+            guard let filter = system.filter, filter != agreement.condition ?? "" else { continue }
+            lines.append("\(system.code) would get the records where \(filter)")
+        }
+        lines += preview.otherGrants.map(line)
+        return lines + ["to approve only if it is still as shown, add --seen \(preview.seen)"]
+    }
+
+    private static func line(of grant: SeenAgreement) -> Message {
+        let (actions, fields) = (list(grant.actions), list(grant.fieldNames))
+        guard !grant.code.isEmpty else { return "the dataset's class already grants \(actions) on \(fields)" }
+        guard let condition = grant.condition else {
+            return "agreement \(grant.code) already grants \(actions) on \(fields)"
+        }
+        return "where \(condition), agreement \(grant.code) already grants \(actions) on \(fields)"
+    }
+
+    private static func list(_ names: [String]) -> String { names.joined(separator: ", ") }
+
+    /// Empty if they cannot be read.
+    private func fieldNames(of dataset: String) async -> [String] {
+        if let administration = try? StewardPort(access).administration {
+            let request = ShowRequest(kind: ObjectKind.dataset.name, code: dataset)
+            let shown = try? await administration.call(.catalogueShow, request)
+            return shown?.list("fields").map { $0.text("name") } ?? []
+        }
+        guard let client = try? await access.client() else { return [] }
+        defer { client.close() }
+        return (try? await client.describe(code: dataset))?.schema.fields.map(\.name) ?? []
+    }
+
+    /// Whether a steward's counts show that no system gets a record. An administrator cannot count.
+    private func findsNoRecord(_ preview: ApprovalPreview) async -> Bool {
+        guard (try? access.isConsumer()) == true, let client = try? await access.client() else { return false }
+        defer { client.close() }
+        guard let dataset = try? await client.describe(code: preview.agreement.dataset) else { return false }
+        let purpose = Localization(.vietnamese).text("Checking what an agreement gives")
+        let options = ReadOptions(context: RequestContext(purpose: purpose, caseNumber: code))
+        var open = Array(Set(preview.systems.filter { !$0.getsNothing }.map(\.filter)))
+        var token: [UInt8] = []
+        for _ in 0..<Self.countStepsMax {
+            guard let filter = open.last ?? nil,
+                let step = try? await client.countStep(dataset.id, Selection(filter: filter), token, options),
+                step.records == 0
+            else { return false }
+            token = step.token
+            if token.isEmpty { open.removeLast() }
+            if open.isEmpty { return true }
+        }
+        return false
     }
 }

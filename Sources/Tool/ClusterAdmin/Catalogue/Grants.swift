@@ -19,7 +19,7 @@ package struct Grants {
     /// What this agreement grants while it is approved.
     package func tell(ofAgreement code: String) async {
         do throws(CommandError) {
-            Self.lines(of: try await show(.agreement, code)).forEach(StandardStreams.note)
+            Self.lines(of: SeenAgreement(try await show(.agreement, code))).forEach(StandardStreams.note)
         } catch {
             StandardStreams.warn("the rights could not be read; kho agreement show \(code)")
         }
@@ -41,41 +41,49 @@ package struct Grants {
     }
 
     /// The agreements that are approved and have the principal as a party. Only a consumer can be one.
-    static func approved(_ agreements: [Document], for principal: Document) -> [Document] {
+    static func approved(_ agreements: [Document], for principal: Document) -> [SeenAgreement] {
         guard principal["role"] == "consumer", let agency = principal["agency"]?.string,
             let system = principal["code"]?.string
         else { return [] }
-        return agreements.filter {
-            $0["state"] == "approved"
-                && ($0["consumer"] == .string("\(agency)/\(system)") || $0["consumerAgency"] == .string(agency))
+        return agreements.map { SeenAgreement($0) }.filter {
+            $0.state == .approved && ["\(agency)/\(system)", "\(agency)/*"].contains($0.consumer)
         }
     }
 
     /// Who gets which actions on which fields and records, and for how long. A limit that is missing is said too.
-    package static func lines(of agreement: Document) -> [Message] {
-        func text(_ name: String) -> String? { agreement[name]?.string }
-        func list(_ name: String) -> String {
-            let names = agreement[name]?.array?.compactMap(\.string) ?? []
-            return names.isEmpty ? "–" : names.joined(separator: ", ")
-        }
-        let (code, dataset) = (text("code") ?? "", text("dataset") ?? "")
-        let consumer = text("consumer") ?? (text("consumerAgency") ?? "") + "/*"
-        let records: Message = if let condition = text("where") { "records where \(condition)" } else { "every record" }
+    package static func lines(of agreement: SeenAgreement) -> [Message] {
+        func list(_ names: [String]) -> String { names.isEmpty ? "–" : names.joined(separator: ", ") }
+        let records: Message =
+            if let condition = agreement.condition { "records where \(condition)" } else { "every record" }
         let term: Message =
-            switch (text("from").map(Localization.current.start), text("until").map(Localization.current.end)) {
+            switch agreement.period(in: .current) {
             case (let from?, let until?): "valid from \(from) until \(until)"
             case (let from?, nil): "valid from \(from), without an end"
             case (nil, let until?): "valid until \(until)"
             case (nil, nil): "valid without an end"
             }
-        let limit = agreement["recordsADay"]?.int.map {
-            Message("at most \(HumanText.grouped($0)) records with personal data a day")
+        var lines: [Message] = [
+            "agreement \(agreement.code) grants \(agreement.consumer) access to dataset \(agreement.dataset):",
+            "granted actions: \(list(agreement.actions))", "granted fields: \(list(agreement.fieldNames))", records,
+            term,
+        ]
+        if let limit = agreement.recordsADay {
+            lines.append("at most \(HumanText.grouped(limit)) records with personal data a day")
         }
-        let key: Message? =
-            ApprovalNotes.reads(agreement) ? text("key").map { Message("the key \($0) is always given") } : nil
-        return [
-            "agreement \(code) grants \(consumer) access to dataset \(dataset):",
-            "granted actions: \(list("actions"))", "granted fields: \(list("fields"))", records, term,
-        ] + [limit, key].compactMap { $0 }
+        if agreement.reads, agreement.describesFields { lines.append("the key \(agreement.key.name) is always given") }
+        return lines
+    }
+}
+
+extension SeenAgreement {
+    /// `agency/system`, or `agency/*` for a whole agency.
+    var consumer: String { system ?? consumerAgency + "/*" }
+
+    /// The first and the last day, or the times where it does not begin or end at midnight in Vietnam.
+    func period(in localization: Localization) -> (from: String?, until: String?) {
+        (
+            from.map { localization.start(ofTerm: TimestampText.write($0)) },
+            until.map { localization.end(ofTerm: TimestampText.write($0)) }
+        )
     }
 }

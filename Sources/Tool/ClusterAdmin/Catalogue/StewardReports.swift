@@ -1,3 +1,4 @@
+import AdminWire
 import Catalogue
 import Console
 import KhoClient
@@ -33,41 +34,36 @@ package enum StewardReports {
     /// A steward's agreements, with an administrator's columns and the `reason` for each agreement's present state.
     package static func list(_ agreements: [Document]) -> Report {
         let rows = agreements.map { agreement -> Document in
-            let stamp = agreement[agreement["state"] == "suspended" ? "suspended" : "decided"]
-            guard let reason = stamp?["reason"] else { return agreement }
-            return .object((agreement.members ?? []) + [.init("reason", reason)])
+            let seen = SeenAgreement(agreement)
+            guard let reason = (seen.state == .suspended ? seen.suspended : seen.decided)?.reason else {
+                return agreement
+            }
+            return .object((agreement.members ?? []) + [.init("reason", .string(reason))])
         }
         return CatalogueReports.list(
             rows, kind: .agreement, columns: AgreementRows.columns + [.init("REASON", "reason")])
     }
 
-    /// What an approval does not end: a term that is over, and pauses.
-    package static func obstacles(to agreement: Document) -> [Message] {
-        guard agreement["term"] != "past" else { return ["its term is over, so it grants nothing"] }
-        let told = pauses(of: agreement)
-        return told.isEmpty ? [] : told + ["an approval ends no pause; pause --cancel does"]
-    }
-
-    /// The same sentences as `pauses(of:in:)` for an administrator's list, whose objects keep a pause that is over.
+    /// A sentence for each pause in an administrator's list that is not over.
     package static func pauses(among objects: [Document], of kind: ObjectKind, now: Int64) -> [Message] {
-        objects.flatMap { object -> [Message] in
-            guard let pause = object["meta"]?["pause"], let code = object["code"],
-                let end = pause["until"]?.string.flatMap({ TimestampText.parse($0) }), now < end
-            else { return [] }
-            return pauses(
-                of: kind == .dataset ? ["dataset": code, "datasetPause": pause] : ["code": code, "pause": pause])
+        objects.compactMap { object -> Message? in
+            guard let pause = SeenPause("pause", of: object), now < pause.until else { return nil }
+            return sentence(pause, of: kind, object.text("code"), .current)
         }
     }
 
     /// A sentence for each pause that is announced or in force: the agreement's own, and its dataset's.
-    package static func pauses(of agreement: Document, in localization: Localization = .current) -> [Message] {
-        [("pause", "agreement", "code"), ("datasetPause", "dataset", "dataset")].compactMap { member, kind, code in
-            guard let pause = agreement[member], let span = StewardshipLines.span(of: pause, localization) else {
-                return nil
-            }
-            let object: Message = "\(words: kind) \(agreement[code]?.string ?? "")"
-            let reason = pause["announced"]?["reason"]?.string ?? ""
-            return "\(object) has a pause \(span): \"\(reason)\""
-        }
+    package static func pauses(of agreement: SeenAgreement, in localization: Localization = .current) -> [Message] {
+        let own = agreement.pause.map { sentence($0, of: .agreement, agreement.code, localization) }
+        let ofDataset = agreement.datasetPause.map { sentence($0, of: .dataset, agreement.dataset, localization) }
+        return [own, ofDataset].compactMap { $0 }
+    }
+
+    private static func sentence(
+        _ pause: SeenPause, of kind: ObjectKind, _ code: String, _ localization: Localization
+    ) -> Message {
+        let object: Message = "\(words: kind.name) \(code)"
+        let span = StewardshipLines.span(from: pause.from, until: pause.until, localization)
+        return "\(object) has a pause \(span): \"\(pause.announced.reason ?? "")\""
     }
 }

@@ -1,3 +1,4 @@
+import AdminWire
 import ArgumentParser
 import Catalogue
 import ClusterAdmin
@@ -27,8 +28,8 @@ struct AgreementCommand: ParsableCommand {
             all.output.print(StewardReports.list(agreements))
             // Each agreement of a dataset has that dataset's pause.
             var told: Set<String> = []
-            agreements.flatMap { StewardReports.pauses(of: $0) }.filter { told.insert($0.description).inserted }
-                .forEach(StandardStreams.note)
+            agreements.flatMap { StewardReports.pauses(of: SeenAgreement($0)) }
+                .filter { told.insert($0.description).inserted }.forEach(StandardStreams.note)
         }
     }
 
@@ -41,7 +42,7 @@ struct AgreementCommand: ParsableCommand {
             guard try one.cluster.access.isConsumer() else {
                 try await one.run()
                 // An administrator's document lacks the key, and older nodes cannot tell.
-                return Self.warn(of: (try? await one.cluster.stewardPort().agreements(code: one.code))?.first ?? .null)
+                return await warn(of: notes.agreement())
             }
             guard let agreement = try await one.cluster.stewardPort().agreements(code: one.code).first else {
                 throw CommandError(
@@ -49,13 +50,15 @@ struct AgreementCommand: ParsableCommand {
                     remedy: "kho agreement list")
             }
             one.output.print(CatalogueReports.show(agreement, kind: .agreement))
-            Self.warn(of: agreement)
+            await warn(of: SeenAgreement(agreement))
         }
 
-        /// Warns of a proposal's personal keys. Only those who decide on it get `seen`.
-        private static func warn(of agreement: Document) {
-            guard agreement["state"] == "proposed", agreement["seen"] != nil else { return }
-            ApprovalNotes.keyWarnings(of: agreement).forEach(StandardStreams.warn)
+        private var notes: ApprovalNotes { ApprovalNotes(of: one.code, one.cluster.access) }
+
+        /// Warns those who decide on a proposal. Only they get `seen`.
+        private func warn(of agreement: SeenAgreement?) async {
+            guard let agreement, agreement.state == .proposed, agreement.seen != nil else { return }
+            await notes.warn(of: ApprovalPreview(["agreement": agreement.document]))
         }
     }
 

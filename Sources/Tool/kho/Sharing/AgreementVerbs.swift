@@ -62,21 +62,9 @@ extension AgreementCommand {
                     "\(option) is given more than once",
                     remedy: "give each option once; join fields with commas, and conditions with AND")
             }
-            let code = state.agreement.code
-            guard let answer = try await state.set(.approve, request()) else {
-                await Grants(administration: try state.agreement.cluster.administration()).tell(ofAgreement: code)
-                // Older nodes cannot tell, and have no pauses.
-                let seen = try? await state.agreement.cluster.stewardPort().agreements(code: code)
-                ApprovalNotes.keyWarnings(of: seen?.first ?? .null).forEach(StandardStreams.warn)
-                return StewardReports.obstacles(to: seen?.first ?? .null).forEach(StandardStreams.warn)
-            }
-            guard let agreement = answer["agreement"] else {
-                return StandardStreams.warn("the rights could not be read; kho agreement show \(code)")
-            }
-            let notes = ApprovalNotes(answer)
-            notes.lines.forEach(StandardStreams.note)
-            notes.warnings.forEach(StandardStreams.warn)
-            StewardReports.obstacles(to: agreement).forEach(StandardStreams.warn)
+            let notes = ApprovalNotes(of: state.agreement.code, state.agreement.cluster.access)
+            let before = actions == nil ? nil : await notes.agreement()
+            await notes.tell(try await state.set(.approve, request()), asked: before?.actions ?? [])
         }
     }
 
@@ -109,7 +97,7 @@ extension AgreementCommand {
         func run() async throws {
             let answer = try await agreement.use(pause.request(.pauseAgreement))
             guard !agreement.preview.dryRun else { return }
-            StewardReports.pauses(of: answer["agreement"] ?? .null).forEach(StandardStreams.note)
+            StewardReports.pauses(of: SeenAgreement(answer["agreement"] ?? .null)).forEach(StandardStreams.note)
         }
     }
 

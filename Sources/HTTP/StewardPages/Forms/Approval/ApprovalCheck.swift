@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import HTTPGateway
 import Records
@@ -5,17 +6,15 @@ import Reports
 
 /// The check page of an approval. It is written from the agreement that the node would store, not from the answers.
 struct ApprovalCheck {
-    let before: Agreement
-    let preview: Document
+    let before: SeenAgreement
+    let preview: ApprovalPreview
     /// They are listed, but give nothing now, so no warning counts them.
-    let suspended: [Agreement]
+    let suspended: [SeenAgreement]
     let records: OwnRecords
 
     private var words: Words { records.visit.words }
-    private var after: Agreement { Agreement(document: preview["agreement"] ?? .null) }
-    /// The dataset's class is among them, with fields and actions alone.
-    private var otherGrants: [Agreement] { preview.list("otherGrants").map(Agreement.init) }
-    private var refusedActions: [String] { before.actions.filter { !after.actions.contains($0) } }
+    private var after: SeenAgreement { preview.agreement }
+    private var refusedActions: [String] { before.rights.filter { !after.actions.contains($0) } }
     private var withheldFields: [String] { records.schema.fields.map(\.name).filter { !after.fieldNames.contains($0) } }
 
     func check(_ answers: Answers, button: String) async -> Check {
@@ -24,7 +23,10 @@ struct ApprovalCheck {
         let showsSample: Bool = answers.data["step"] == "sample"
         var parts: [HTML] = [words.fieldTable(key: after.key, after.fields)]
         parts.append(await facts(reaches))
-        for text in warnings(reaches) {
+        let warnings = ApprovalWarning.all(
+            of: preview, asked: before.actions, datasetFields: records.schema.fields.map(\.name),
+            findsNoRecord: reaches.allSatisfy(\.isEmpty))
+        for text in warnings.map({ sentence($0, reaches) }) {
             parts.append("<p class=\"notice\"><b>\(words.say("Warning:"))</b> \(text)</p>\n")
         }
         parts += [words.notice(after.pause), words.notice(after.datasetPause)]
@@ -64,26 +66,23 @@ struct ApprovalCheck {
         if !withheldFields.isEmpty { add(words.say("Fields not given"), "\(isolated: records.titles(withheldFields))") }
         if !refusedActions.isEmpty { add(words.say("Not allowed"), "\(words.actions(refusedActions))") }
         var held: [HTML] = []
-        for grant in otherGrants + suspended { held.append(await item(grant)) }
+        for grant in preview.otherGrants + suspended { held.append(await item(grant)) }
         let nothing: String = words.say("nothing else of this dataset")
         add(words.say("They already have"), held.isEmpty ? "\(nothing)" : "<ul>\(held)</ul>")
         return "<dl class=\"outcome\">\(rows)</dl>\n"
     }
 
-    private func item(_ grant: Agreement) async -> HTML {
-        var source: [String] = [words.say("Like every agency")]
-        if let code = grant.document.filled("agreement") ?? grant.document.filled("code") {
-            source = [words.say("Agreement \(code)")]
-        }
-        if after.systemName == nil, let system = grant.document.filled("consumer") { source.append(system) }
+    private func item(_ grant: SeenAgreement) async -> HTML {
+        var source = [grant.code.isEmpty ? words.say("Like every agency") : words.say("Agreement \(grant.code)")]
+        if after.systemName == nil, let system = grant.system { source.append(system) }
         if let last = grant.until.map({ words.end($0) }) { source.append(words.say("until \(last)")) }
         if grant.standing == .suspended {
             source.append(words.say("suspended, but it can be resumed"))
-        } else if grant.document["inForce"]?.bool == false {
+        } else if grant.isInForce == false {
             source.append(words.say("not in force at present"))
         }
         let fields: String = records.titles(grant.fieldNames)
-        let actions: String = words.actions(grant.actions.filter { $0 != "export" })
+        let actions: String = words.actions(grant.rights)
         let selection: HTML = await ConditionWords(records: records).lines(grant.condition)
         return """
             <li><b>\(source.joined(separator: ", ")):</b> \(isolated: fields) (\(actions)).
@@ -93,75 +92,44 @@ struct ApprovalCheck {
 
     // MARK: Warnings
 
-    private func warnings(_ reaches: [Reach]) -> [String] {
-        var texts: [String] = after.reads ? disclosures(reaches) : []
-        if reaches.allSatisfy(\.isEmpty) {
-            texts.append(words.say("This gives no record at present. Check the conditions."))
+    private func sentence(_ warning: ApprovalWarning, _ reaches: [Reach]) -> String {
+        let key = after.key.title, kind = words.sensitivity(after.key.sensitivity)
+        let amount = reaches.count == 1 ? reaches[0].amount(of: records.total, words) : words.say("these records")
+        switch warning {
+        case .allKeys: return words.say("\(key) is \(kind) data, and they can obtain it for \(amount).")
+        case .keysCanBeTried:
+            return words.say("\(key) is \(kind) data, and they can find out which ones are among these records.")
+        case .personalFields(let fields):
+            let titles = records.titles(fields.map(\.name))
+            return words.say("You give personal data: \(titles).")
+        case .systemGetsNothing(let system):
+            return words.say(
+                "\(system.name) gets no record: the condition names a missing attribute or a deleted field.")
+        case .noRecord: return words.say("This gives no record at present. Check the conditions.")
+        case .writes(wholeRecords: true): return words.say("They can add, change and delete your records.")
+        case .writes(wholeRecords: false): return words.say("They can change these fields in your records.")
+        case .exportWithoutScan:
+            return words.say("They ask to export the data, but cannot without “list and download”.")
+        case .noLastDay: return words.say("There is no last day: the sharing goes on until you stop it.")
+        case .limitWithoutEffect:
+            return words.say("The daily limit has no effect: it counts only personal data, and this gives none.")
+        case .otherRightsGiveFields(let fields):
+            let titles = records.titles(fields)
+            return words.say("Their other rights include fields that you do not give here: \(titles).")
+        case .otherRightsGiveAllRecords:
+            return words.say("Your conditions do not limit their other rights, which cover all records.")
+        case .otherRightsAllow(let actions):
+            let allowed = words.actions(actions)
+            return words.say("Their other rights allow what you do not allow here: \(allowed).")
+        case .otherRightsHaveNoLimit:
+            return words.say("The daily limit does not count what they read by their other rights.")
+        case .selfOpening(let fields, let code):
+            let titles = records.titles(fields)
+            return words.say(
+                "They may change \(titles), and so make more records meet the condition of the agreement \(code).")
+        case .termIsOver: return words.say("The last day has passed. The other agency must send a new request.")
+        case .paused: return words.say("An approval ends no pause.")
         }
-        if after.actions.contains("write") {
-            texts.append(
-                withheldFields.isEmpty
-                    ? words.say("They can add, change and delete your records.")
-                    : words.say("They can change these fields in your records."))
-        }
-        if after.until == nil {
-            texts.append(words.say("There is no last day: the sharing goes on until you stop it."))
-        }
-        if after.recordsADay != nil, !after.key.isPersonal, !after.fields.contains(where: \.isPersonal) {
-            texts.append(words.say("The daily limit has no effect: it counts only personal data, and this gives none."))
-        }
-        return texts + combinations
-    }
-
-    /// The personal data that is given. Keys come first, since nobody has ticked them.
-    private func disclosures(_ reaches: [Reach]) -> [String] {
-        var texts: [String] = []
-        let key: Field = after.key
-        if key.isPersonal {
-            let kind: String = words.sensitivity(key.sensitivity)
-            let amount: String =
-                reaches.count == 1 ? reaches[0].amount(of: records.total, words) : words.say("these records")
-            texts.append(
-                // Counts by prefix spell out every key.
-                after.actions.contains("scan") || after.actions.contains("count")
-                    ? words.say("\(key.title) is \(kind) data, and they can obtain it for \(amount).")
-                    : words.say(
-                        "\(key.title) is \(kind) data, and they can find out which ones are among these records."))
-        }
-        let personal: String = after.fields.filter(\.isPersonal).map(\.title).joined(separator: ", ")
-        if !personal.isEmpty { texts.append(words.say("You give personal data: \(personal).")) }
-        return texts
-    }
-
-    /// Where the consumer's other rights defeat what this approval holds back.
-    private var combinations: [String] {
-        var texts: [String] = []
-        let reading: [Agreement] = otherGrants.filter(\.reads)
-        let anyway: String = records.titles(
-            withheldFields.filter { name in reading.contains { $0.fieldNames.contains(name) } })
-        if !anyway.isEmpty {
-            texts.append(words.say("Their other rights include fields that you do not give here: \(anyway)."))
-        }
-        if after.condition != nil, reading.contains(where: { $0.condition == nil }) {
-            texts.append(words.say("Your conditions do not limit their other rights, which cover all records."))
-        }
-        let allowed: String = words.actions(
-            refusedActions.filter { name in otherGrants.contains { $0.actions.contains(name) } })
-        if !allowed.isEmpty {
-            texts.append(words.say("Their other rights allow what you do not allow here: \(allowed)."))
-        }
-        if after.recordsADay != nil, reading.contains(where: { $0.recordsADay == nil }) {
-            texts.append(words.say("The daily limit does not count what they read by their other rights."))
-        }
-        for finding in preview.list("selfOpening") {
-            let fields: String = records.titles(finding.list("fields").compactMap(\.string))
-            let code: String = finding.text("opens")
-            texts.append(
-                words.say(
-                    "They may change \(fields), and so make more records meet the condition of the agreement \(code)."
-                ))
-        }
-        return texts
     }
 
     // MARK: Sample
@@ -188,14 +156,4 @@ struct ApprovalCheck {
 
             """
     }
-}
-
-extension Agreement {
-    var fieldNames: [String] { document.list("fields").compactMap(\.string) }
-    /// Whether an action tells something of the records.
-    fileprivate var reads: Bool { actions.contains { $0 != "write" && $0 != "probe" } }
-}
-
-extension Field {
-    fileprivate var isPersonal: Bool { sensitivity == "personal" || sensitivity == "sensitive" }
 }

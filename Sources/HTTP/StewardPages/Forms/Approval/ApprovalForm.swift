@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import Cryptography
 import HTTPGateway
@@ -6,10 +7,10 @@ import Reports
 
 /// Approves a request, or narrows or resumes an agreement: its fields, records, actions, term and daily limit.
 struct ApprovalForm: Form {
-    let agreement: Agreement
+    let agreement: SeenAgreement
     let records: OwnRecords
     /// All agreements on its dataset.
-    let neighbours: [Agreement]
+    let neighbours: [SeenAgreement]
     /// Whether it lifts a steward's suspension. For the node any approval does, so no other form sends one then.
     let resumes: Bool
     let verb: StewardVerb = .approve
@@ -20,18 +21,18 @@ struct ApprovalForm: Form {
     var title: String { resumes ? say("Resume the sharing") : say("Choose what to share") }
 
     var obstacle: String? {
-        if let text = words.obstacle(agreement, unless: resumes ? ["suspended"] : ["proposed", "approved"]) {
+        if let text = words.obstacle(agreement, unless: resumes ? [.suspended] : [.proposed, .approved]) {
             return text
         }
         if resumes, agreement.suspended?.isBySteward != true {
             return say("The data centre has suspended this agreement, and only it can resume it.")
         }
-        guard agreement.document.text("term") == "past" else { return nil }
+        guard agreement.term == .past else { return nil }
         return say("The last day has passed. The other agency must send a new request.")
     }
 
     private var conditions: ConditionEditor { ConditionEditor(records: records) }
-    private var isRequest: Bool { agreement.document.text("state") == "proposed" }
+    private var isRequest: Bool { agreement.state == .proposed }
     private var narrowsActions: Bool { (visit.agency.document["level"]?.int ?? 0) >= Int64(Level.four.rawValue) }
     private var lastDay: LocalDay? { agreement.until.map { LocalDay(at: $0 - 1) } }
 
@@ -39,7 +40,7 @@ struct ApprovalForm: Form {
     var initial: FormData {
         var data = FormData()
         data[all: "field"] = agreement.fieldNames
-        data[all: "action"] = agreement.actions.filter { !isRequest || ($0 != "write" && $0 != "probe") }
+        data[all: "action"] = agreement.rights.filter { !isRequest || ($0 != "write" && $0 != "probe") }
         data["until"] = lastDay.map { words.day($0) } ?? ""
         data["limit"] = agreement.recordsADay.map { String($0) } ?? ""
         return data
@@ -93,9 +94,9 @@ struct ApprovalForm: Form {
                 "action", legend, hint: hint, "<p>\(words.actions(agreement.actions).capitalisedFirst)</p>")
         }
         let hint: String =
-            initial[all: "action"] == agreement.actions
+            initial[all: "action"] == agreement.rights
             ? "" : say("They also ask to change your data. That is given only if you tick it.")
-        return controls.actions(legend, hint: hint, agreement.actions)
+        return controls.actions(legend, hint: hint, agreement.rights)
     }
 
     /// Sends only the terms that differ. A name that the agreement lacks is sent too, and the node refuses it.
@@ -106,7 +107,7 @@ struct ApprovalForm: Form {
             answers.set(.fields, names: fields)
         }
         conditions.read(&answers)
-        if narrowsActions, Set(answers.data[all: "action"]) != Set(agreement.actions) {
+        if narrowsActions, Set(answers.data[all: "action"]) != Set(agreement.rights) {
             let actions: [String] = answers.actions()
             answers.set(.actions, names: actions)
         }
@@ -139,19 +140,20 @@ struct ApprovalForm: Form {
 
     func check(_ answers: Answers, preview: Document) async -> Check {
         let button: String = resumes ? title : isRequest ? say("Approve and share") : say("Approve these terms")
-        let page = ApprovalCheck(before: agreement, preview: preview, suspended: suspended, records: records)
+        let page = ApprovalCheck(
+            before: agreement, preview: ApprovalPreview(preview), suspended: suspended, records: records)
         return await page.check(answers, button: button)
     }
 
     func otherRights(in preview: Document) -> String {
-        let rights: Document = .array(preview.list("otherGrants") + suspended.map(\.document))
+        let rights: Document = .array((ApprovalPreview(preview).otherGrants + suspended).map(\.document))
         return SHA256.digest(of: Array(JSONWriter.compact(rights).utf8)).description
     }
 
     /// The other suspended agreements of these systems. A preview omits them, but they can come back.
-    private var suspended: [Agreement] {
+    private var suspended: [SeenAgreement] {
         neighbours.filter { other in
-            let systems: Set<String> = Set([agreement, other].compactMap { $0.document.filled("consumer") })
+            let systems: Set<String> = Set([agreement, other].compactMap(\.system))
             return other.standing == .suspended && other.code != agreement.code
                 && other.consumerAgency == agreement.consumerAgency && systems.count < 2
         }

@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import HTTPGateway
 import KhoClient
@@ -20,7 +21,7 @@ struct OwnRecords: Sendable {
     let dataset: DatasetDescription
     private let context: RequestContext
 
-    init(of agreement: Agreement, _ visit: Visit) async throws(Problem) {
+    init(of agreement: SeenAgreement, _ visit: Visit) async throws(Problem) {
         let view: DatasetView = try await visit.caller.freshView(agreement.dataset)
         let purpose: String = Words.of(.vietnamese).say("Checking what an agreement gives")
         self.visit = visit

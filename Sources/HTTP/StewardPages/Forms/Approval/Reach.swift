@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import HTTPGateway
 import KhoClient
@@ -15,20 +16,18 @@ struct Reach: Sendable {
     var isEmpty: Bool { count == 0 && !isLowerBound }
 
     /// Counts what the preview's agreement gives; at least one element.
-    static func all(of preview: Document, in records: OwnRecords) async -> [Reach] {
-        guard let condition = preview["agreement"]?.filled("where") else {
+    static func all(of preview: ApprovalPreview, in records: OwnRecords) async -> [Reach] {
+        guard let condition = preview.agreement.condition else {
             return await counted([Reach(filter: "", count: records.total)], records)
         }
         if records.condition(condition)?.attributes.isEmpty == true {
             return await counted([Reach(filter: condition)], records)
         }
         var all: [Reach] = []
-        for system in preview.list("systems") {
-            let (kind, name): (String, String) = (system.text("records"), system.filled("name") ?? system.text("code"))
-            let reach = Reach(
-                systems: [name], filter: kind == "all" ? "" : system.filled("filter"), count: kind == "none" ? 0 : nil)
+        for system in preview.systems {
+            let reach = Reach(systems: [system.name], filter: system.filter, count: system.getsNothing ? 0 : nil)
             if let same = all.firstIndex(where: { $0.filter == reach.filter && $0.count == reach.count }) {
-                all[same].systems.append(name)
+                all[same].systems.append(system.name)
             } else {
                 all.append(reach)
             }

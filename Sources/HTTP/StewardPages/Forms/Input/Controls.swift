@@ -1,3 +1,4 @@
+import AdminWire
 import HTTPGateway
 import Reports
 
@@ -65,8 +66,10 @@ struct Controls: Sendable {
     }
 
     /// A box for each field, below that of the key, which cannot be unticked.
-    func fields(_ legend: String, hint: String, key: Field, _ fields: [Field]) -> HTML {
-        func label(_ field: Field) -> HTML { "\(isolated: field.title) \(words.tag(sensitivity: field.sensitivity))" }
+    func fields(_ legend: String, hint: String, key: SeenField, _ fields: [SeenField]) -> HTML {
+        func label(_ field: SeenField) -> HTML {
+            "\(isolated: field.title) \(words.tag(sensitivity: field.sensitivity))"
+        }
         let boxes: HTML = choices("field", fields.map { Choice(value: $0.name, label: label($0)) })
         let content: HTML = """
             <label class="choice"><input type="checkbox" checked disabled> \

@@ -1,0 +1,74 @@
+import AdminWire
+
+/// What an owner may not have meant by an approval. `kho` and the stewards' pages only put these into words.
+///
+/// Fields and actions are given by their names.
+package enum ApprovalWarning: Equatable, Sendable {
+    /// The key is personal, and `scan` lists all keys, or counts by prefix spell them out.
+    case allKeys(byCounting: Bool)
+    /// The key is personal, and the consumer can try whether one exists.
+    case keysCanBeTried
+    case personalFields([SeenField])
+    /// The condition names an attribute that this system lacks, or a deleted field.
+    case systemGetsNothing(ApprovalPreview.System)
+    case noRecord
+    /// With all fields, `write` also adds and deletes records.
+    case writes(wholeRecords: Bool)
+    /// `export` allows no request; `scan` decides on exports.
+    case exportWithoutScan
+    case noLastDay
+    /// A daily limit counts only personal data, and the agreement gives none.
+    case limitWithoutEffect
+    /// The consumer's other rights give what this agreement holds back.
+    case otherRightsGiveFields([String])
+    case otherRightsGiveAllRecords
+    case otherRightsAllow([String])
+    case otherRightsHaveNoLimit
+    /// The consumer may write fields by which this agreement selects records.
+    case selfOpening(fields: [String], agreement: String)
+    case termIsOver
+    /// The agreement or its dataset has a pause, which no approval ends.
+    case paused
+
+    /// The warnings of an approval. Keys come first, since nobody has chosen to give them.
+    ///
+    /// - Parameters:
+    ///   - asked: the agreement's actions before the approval.
+    ///   - datasetFields: all fields of the dataset. If they are unknown, `write` is taken to cover them.
+    ///   - findsNoRecord: whether the owner has counted the records that the agreement gives, and found none.
+    package static func all(
+        of preview: ApprovalPreview, asked: [String] = [], datasetFields: [String] = [], findsNoRecord: Bool = false
+    ) -> [ApprovalWarning] {
+        let agreement = preview.agreement, actions = agreement.actions
+        let personal = agreement.fields.filter(\.isPersonal)
+        var all: [ApprovalWarning] = []
+        func add(_ warning: ApprovalWarning, if applies: Bool) { if applies { all.append(warning) } }
+
+        let givesKeys = agreement.reads && agreement.key.isPersonal
+        let scans = actions.contains("scan"), counts = actions.contains("count")
+        add(scans || counts ? .allKeys(byCounting: !scans) : .keysCanBeTried, if: givesKeys)
+        add(.personalFields(personal), if: agreement.reads && !personal.isEmpty)
+        for system in preview.systems { add(.systemGetsNothing(system), if: system.getsNothing) }
+        let isExplained = !preview.systems.isEmpty && preview.systems.allSatisfy(\.getsNothing)
+        add(.noRecord, if: findsNoRecord && !isExplained)
+        add(.writes(wholeRecords: Set(datasetFields).isSubset(of: agreement.fieldNames)), if: actions.contains("write"))
+        add(.exportWithoutScan, if: actions.contains("export") && !scans)
+        add(.noLastDay, if: agreement.until == nil)
+        let isImpersonal = agreement.describesFields && personal.isEmpty && !agreement.key.isPersonal
+        add(.limitWithoutEffect, if: agreement.recordsADay != nil && isImpersonal)
+
+        let reading = preview.otherGrants.filter(\.reads)
+        var known = Set(agreement.fieldNames)
+        let fields = reading.flatMap(\.fieldNames).filter { known.insert($0).inserted }
+        add(.otherRightsGiveFields(fields), if: !fields.isEmpty)
+        add(.otherRightsGiveAllRecords, if: agreement.condition != nil && reading.contains { $0.condition == nil })
+        let held = Set(preview.otherGrants.flatMap(\.rights)).subtracting(actions)
+        add(.otherRightsAllow(asked.filter { held.contains($0) }), if: !held.isDisjoint(with: asked))
+        add(.otherRightsHaveNoLimit, if: agreement.recordsADay != nil && reading.contains { $0.recordsADay == nil })
+        for found in preview.selfOpening { all.append(.selfOpening(fields: found.fields, agreement: found.agreement)) }
+
+        let hasPause = agreement.pause != nil || agreement.datasetPause != nil
+        add(agreement.term == .past ? .termIsOver : .paused, if: agreement.term == .past || hasPause)
+        return all
+    }
+}

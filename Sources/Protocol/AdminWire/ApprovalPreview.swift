@@ -1,0 +1,37 @@
+import Core
+
+/// The answer of the steward method `preview` to an approval. Any document with `agreement` reads as one that tells
+/// of no system and no other right.
+package struct ApprovalPreview: Sendable {
+    /// A system that the agreement is for.
+    package struct System: Equatable, Sendable {
+        package let code: String, name: String
+        /// The owner's filter for its records: empty for all; nil if there are none, or the node does not say which.
+        package let filter: String?
+        /// Whether the condition holds for no record, since it names a missing attribute or a deleted field.
+        package let getsNothing: Bool
+    }
+
+    /// The agreement as it would be stored.
+    package let agreement: SeenAgreement
+    /// The digest of the agreement as it is now.
+    package let seen: String
+    package let systems: [System]
+    /// What these systems have by the dataset's class and by other approved agreements.
+    package let otherGrants: [SeenAgreement]
+    /// Fields that the consumer may write, and by which an agreement selects records.
+    package let selfOpening: [(fields: [String], agreement: String)]
+
+    package init(_ answer: Document) {
+        agreement = SeenAgreement(answer["agreement"] ?? .null)
+        seen = answer.text("seen")
+        systems = answer.list("systems").map { system -> System in
+            let records = system.text("records")
+            return System(
+                code: system.text("code"), name: system.filled("name") ?? system.text("code"),
+                filter: records == "all" ? "" : system.filled("filter"), getsNothing: records == "none")
+        }
+        otherGrants = answer.list("otherGrants").map { SeenAgreement($0) }
+        selfOpening = answer.list("selfOpening").map { (fields: $0.texts("fields"), agreement: $0.text("opens")) }
+    }
+}

@@ -1,0 +1,88 @@
+import Core
+
+/// An agreement as the steward method `agreements` shows it, or as an administrator's catalogue has it.
+///
+/// It is a view of the node's document, which `kho -o json` prints unchanged. Reading never fails: what a node
+/// withholds, or an older release does not send, is nil or empty. Times are milliseconds since 1970.
+package struct SeenAgreement: Equatable, Sendable {
+    package enum State: String, Sendable { case proposed, approved, suspended, revoked, ended }
+    /// Where the period of validity lies, by the log's time.
+    package enum Term: String, Sendable { case past, current, future }
+
+    package let document: Document
+
+    package init(_ document: Document) { self.document = document }
+
+    /// Empty for what a dataset's class grants. A preview's other grants have it as `agreement`.
+    package var code: String { document.filled("code") ?? document.text("agreement") }
+    package var dataset: String { document.text("dataset") }
+    package var datasetName: String { document.filled("datasetName") ?? dataset }
+    package var owner: String { document.text("owner") }
+    package var ownerName: String { document.filled("ownerName") ?? owner }
+    /// The consumer as `agency/system`; nil if the whole agency is the consumer.
+    package var system: String? { document.filled("consumer") }
+    package var systemName: String? { document.filled("consumerName") ?? system }
+    package var consumerAgency: String {
+        document.filled("consumerAgency") ?? String(document.text("consumer").prefix { $0 != "/" })
+    }
+    package var consumerAgencyName: String { document.filled("consumerAgencyName") ?? consumerAgency }
+
+    /// Names, since a newer release may have further actions.
+    package var actions: [String] { document.texts("actions") }
+    /// The actions without `export`, which allows no request.
+    package var rights: [String] { actions.filter { $0 != "export" } }
+    /// Whether it has a reading action, each of which reveals keys.
+    package var reads: Bool { rights.contains { $0 != "write" && $0 != "probe" } }
+    package var fieldNames: [String] { document.texts("fields") }
+    /// Whether the node tells `key` and `fields`. It does not tell a former consumer of an unlisted dataset.
+    package var describesFields: Bool { document["fieldDetails"] != nil }
+    package var key: SeenField { SeenField(keyOf: document) }
+    package var fields: [SeenField] { document.list("fieldDetails").map { SeenField($0) } }
+    /// Only the owner learns which condition it is.
+    package var condition: String? { document.filled("where") }
+    package var hasCondition: Bool { document["someRecords"] == true }
+    package var purpose: String { document.text("purpose") }
+    package var reference: String? { document.filled("reference") }
+    package var from: Int64? { document.moment("from") }
+    package var until: Int64? { document.moment("until") }
+    package var recordsADay: Int64? { document["recordsADay"]?.int }
+
+    package var state: State? { State(rawValue: document.text("state")) }
+    package var term: Term? { Term(rawValue: document.text("term")) }
+    package var isInForce: Bool? { document["inForce"]?.bool }
+    package var isPaused: Bool { document["paused"] == true }
+    /// Whether the owner has suspended it beside the data centre, which leaves no stamp.
+    package var isSuspendedByBoth: Bool { document["ownerSuspendedToo"] == true }
+    /// The digest of the agreement and its dataset. Only those who decide on the agreement get it.
+    package var seen: String? { document.filled("seen") }
+
+    package var proposed: SeenStamp? { SeenStamp("proposed", of: document) }
+    package var decided: SeenStamp? { SeenStamp("decided", of: document) }
+    package var suspended: SeenStamp? { SeenStamp("suspended", of: document) }
+    package var stamps: [SeenStamp] { SeenStamp.all(of: document) }
+    package var pause: SeenPause? { SeenPause("pause", of: document) }
+    package var datasetPause: SeenPause? { SeenPause("datasetPause", of: document) }
+}
+
+/// A field or the key, as stewards' answers describe it.
+package struct SeenField: Equatable, Sendable {
+    package let name: String
+    /// The name, if it has no title.
+    package let title: String
+    package let sensitivity: String
+
+    package init(_ document: Document) {
+        name = document.text("name")
+        title = document.filled("title") ?? document.text("name")
+        sensitivity = document.text("sensitivity")
+    }
+
+    /// The key that an agreement or a dataset describes.
+    package init(keyOf document: Document) {
+        name = document.filled("key") ?? "key"
+        title = document.filled("keyTitle") ?? document.filled("key") ?? "key"
+        sensitivity = document.text("keySensitivity")
+    }
+
+    package var isPersonal: Bool { sensitivity == "personal" || sensitivity == "sensitive" }
+}
