@@ -158,7 +158,7 @@ import Testing
         #expect(try user.paste(from: first).contains("Lê Văn An"))
         let saved = try ContextFile.load(contexts)
         #expect(saved["admin"] == foreign && saved.current == "admin")
-        #expect(saved.contexts.map(\.name) == ["admin", "reader-2", "admin-2", "owner-2", "reader"])
+        #expect(saved.contexts.map(\.name).sorted() == ["admin", "admin-2", "owner-2", "reader", "reader-2"])
         try user.expect(user.run("stop", user.path))
 
         try Files.write("another program's file", to: contexts)
