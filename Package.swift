@@ -45,7 +45,8 @@ let product: [Target] = [
     program(
         "Sources/Tool/kho",
         uses: [
-            "Demo", "Standalone", "Inquiries", "Undo", "Transfer", "Recovery", "ClusterAdmin", "Authority", "Console", "OpenAPI",
+            "Demo", "Standalone", "Inquiries", "Undo", "Transfer", "Recovery", "ClusterAdmin", "Authority", "Console",
+            "OpenAPI",
             "Imports", "Inference", "Reports", "Localization", "Tabular", "NodeFiles", "Replay", "Archive", "Backup",
             "Disclosures", "Store", "AdminClient", "AdminWire", "KhoClient", "Wire", "Tokens", "Catalogue", "Records",
             "Configuration", "Cryptography", "JSON", "Core", arguments,
@@ -72,7 +73,8 @@ let product: [Target] = [
     module(
         "Sources/Tool/Undo",
         uses: [
-            "Transfer", "Recovery", "ClusterAdmin", "Console", "Imports", "Inference", "Localization", "Tabular", "Replay",
+            "Transfer", "Recovery", "ClusterAdmin", "Console", "Imports", "Inference", "Localization", "Tabular",
+            "Replay",
             "Archive", "Store", "AdminWire", "KhoClient", "Wire", "Access", "Catalogue", "Records", "Core",
         ]),
     module(
@@ -91,7 +93,8 @@ let product: [Target] = [
     module(
         "Sources/Tool/ClusterAdmin",
         uses: [
-            "Authority", "Console", "Inference", "Localization", "Tabular", "NodeFiles", "Disclosures", "Store",
+            "Authority", "Console", "Inference", "Reports", "Localization", "Tabular", "NodeFiles", "Disclosures",
+            "Store",
             "AdminClient", "AdminWire", "KhoClient", "Wire", "Access", "Catalogue", "Records", "Volumes",
             "Configuration", "Cryptography", "JSON", "Core",
         ], settings: unoptimized),
@@ -196,7 +199,7 @@ let product: [Target] = [
 
     // Protocol: KHO/1 and its client.
     module("Sources/Protocol/AdminClient", uses: ["AdminWire", "KhoClient", "Wire", "Core"], settings: unoptimized),
-    module("Sources/Protocol/AdminWire", uses: ["Wire", "Core"], settings: strict + unoptimized),
+    module("Sources/Protocol/AdminWire", uses: ["Wire", "Records", "Core"], settings: strict + unoptimized),
     module("Sources/Protocol/KhoClient", uses: ["Wire", "Transport", "Records", "Core", nio, tls]),
     module("Sources/Protocol/Wire", uses: ["Records", "Core"], settings: strict),
     module("Sources/Protocol/TLSServer", uses: ["CTLSServer", "ServerSockets", "Transport", "Core", nio]),
@@ -322,7 +325,8 @@ let testTargets: [Target] = [
         ]),
     tests(
         "Tests/ManualTests",
-        uses: ["kho", "kho-http", "khod", "Core", "Harness", "kho-steps"], exclude: ["apart", "session", "systemctl"]),
+        uses: ["kho", "kho-http", "khod", "Core", "Harness", "kho-steps"],
+        exclude: ["apart", "HelpSessions", "session", "systemctl"]),
     tests(
         "Tests/ConformanceTests",
         uses: [

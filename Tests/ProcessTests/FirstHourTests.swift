@@ -73,7 +73,7 @@ import Testing
         try user.expect(user.run("stop", other))
 
         FileAccess.removeTree(other + "/n1/data")
-        expect(try user.start(), 65, "KHO-8114", "/archive --key ")
+        expect(try user.start(), 65, "KHO-8114", "/archive --backup-key ")
         #expect(!Files.exists(other + "/n1/data"))
         // Nor does the directory of a new node take the place of the lost one.
         try user.expect(user.run("node", "new", other + "/n1.toml"))

@@ -199,7 +199,7 @@ extension ProcessTests {
         try kho("get", "ho", "1", as: "owner")
         let partly = try kho("dataset", "review", "ho", "none", as: "owner", status: 77, says: "dataset none: ")
         #expect(partly.output.contains("updated"))
-        #expect(try kho("dataset", "show", "ho").output.contains("(UTC+7), so/owner (steward)"))
+        #expect(try kho("dataset", "show", "ho").output.contains("+07:00, so/owner (steward)"))
     }
 
     func refuseAndWithdraw() throws {

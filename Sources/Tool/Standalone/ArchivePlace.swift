@@ -17,7 +17,7 @@ package struct ArchivePlace {
             return
         }
         guard let started = StartFolder.current(try settings()) else {
-            throw .usage("name the archive's directory, and its key with --key")
+            throw .usage("name the archive's directory, and its key with --backup-key")
         }
         let node: NodeConfiguration = try StartLayout(started).storage
         guard let folder = folder ?? node.archive?.folder, let key = key ?? node.backupKey else {

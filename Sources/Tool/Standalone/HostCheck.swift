@@ -11,8 +11,9 @@ enum HostCheck {
             let message: Message =
                 switch Ports.address(of: host) {
                 case nil: "the host name \"\(host)\" is found neither in /etc/hosts nor in DNS"
-                case host: "\(host) is no address of this machine"
-                case let address?: "the host name \"\(host)\" leads to \(address), which is no address of this machine"
+                case host: "\(host) is not an address of this machine"
+                case let address?:
+            "the host name \"\(host)\" leads to \(address), which is not an address of this machine"
                 }
             throw CommandError(8109, message, details: [.verbatim(reason)], remedy: remedy, status: .configuration)
         }

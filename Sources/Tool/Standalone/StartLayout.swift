@@ -75,7 +75,7 @@ struct StartLayout: Sendable {
                 "if it was moved or its disk is not mounted, put it back; for an empty cluster, use a new directory",
                 "\(query.data) may still have all records: kho node recover --help says how to recover them",
             ],
-            remedy: "kho node restore \(shell: source) --key \(shell: key) --config \(shell: config)",
+            remedy: "kho node restore \(shell: source) --backup-key \(shell: key) --config \(shell: config)",
             status: .badData)
     }
 }

@@ -4,6 +4,7 @@ import Console
 import Core
 import Glibc
 import Localization
+import Recovery
 import Replay
 
 extension Limits {

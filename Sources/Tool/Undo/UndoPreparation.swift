@@ -5,6 +5,7 @@ import Core
 import Glibc
 import KhoClient
 import Localization
+import Recovery
 import Replay
 
 /// Which writes to undo.

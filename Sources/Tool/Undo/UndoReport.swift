@@ -5,6 +5,7 @@ import Core
 import KhoClient
 import Localization
 import Records
+import Recovery
 import Replay
 
 /// What `kho dataset undo` says before and after it writes.

@@ -3,6 +3,7 @@ import Console
 import Core
 import Localization
 import Records
+import Recovery
 import Replay
 
 /// `kho archive writes`: the runs of writes to one dataset, in every restorable part of a period.

@@ -11,7 +11,7 @@ import Testing
         for path in try Sources.paths() where path.hasPrefix("HTTP/") && path.hasSuffix(".swift") {
             let text: String = try Sources.text(path)
             let hasWords: Bool = path.hasPrefix("HTTP/StewardPages/") || text.contains(/(struct|extension) Words/)
-            let calls: [String] = hasWords ? ["say(", "saying("] : [".say(", "saying("]
+            let calls: [String] = hasWords ? ["say(", "saying("] : ["words.say(", ").say(", "saying("]
             for call in calls.flatMap({ text.components(separatedBy: $0) }) {
                 guard let literal = call.prefixMatch(of: /\s*"+([^"]+)"/)?.1 else { continue }
                 let joined: Substring = literal.replacing(/\\?\n */, with: "")

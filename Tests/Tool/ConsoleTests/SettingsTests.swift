@@ -60,7 +60,7 @@ import Testing
         #expect(throws: CommandError.configuration(.verbatim(message))) { try resolve(Reach(), ["KHO_CERT": "/x.crt"]) }
         let settings = try resolve(Reach(certificate: "a", key: "b"), ["KHO_CERT": "/x.crt"])
         #expect(settings.certificate?.value == "a")
-        #expect(settings.key?.source == "--key")
+        #expect(settings.key?.source == "--cert-key")
     }
 
     /// Who has a context is told what to add to it, and nothing else.

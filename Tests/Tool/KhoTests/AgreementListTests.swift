@@ -74,15 +74,15 @@ import Testing
             report.rendered(.table, in: Localization(.english)) == """
                 code          g
                 dataset       d
-                suspended on  2027-01-04 08:00:00 (UTC+7), o/a (administrator, cb-7): "no such agreement\\n"
-                approved on   2027-01-05 01:00:00 (UTC+7), a/s (steward)
+                suspended on  2027-01-04T08:00:00.500+07:00, o/a (administrator, cb-7): "no such agreement\\n"
+                approved on   2027-01-05T01:00:00+07:00, a/s (steward)
                 pause         from 2027-03-01 until 2027-03-02
-                announced on  2027-02-01 07:00:00 (UTC+7), a/s (steward): "r"
+                announced on  2027-02-01T07:00:00+07:00, a/s (steward): "r"
 
                 """)
         let vietnamese = report.rendered(.table, in: Localization(.vietnamese))
         let parts = [
-            "phê duyệt lúc  05/01/2027 01:00:00, a/s (đầu mối)", "từ 01/03/2027 đến hết 02/03/2027", "no such",
+            "phê duyệt lúc  05/01/2027 01:00:00+07:00, a/s (đầu mối)", "từ 01/03/2027 đến hết 02/03/2027", "no such",
         ]
         for part in parts { #expect(vietnamese.contains(part), "\(vietnamese)") }
         for format in [OutputFormat.json, .yaml, .csv] { #expect(report.rendered(format).contains("04T18:00:00Z")) }

@@ -4,6 +4,7 @@ import Glibc
 import Testing
 
 @testable import ClusterAdmin
+@testable import Recovery
 @testable import kho
 
 @Suite struct BackupFolderTests {

@@ -3,6 +3,7 @@ import ClusterAdmin
 import Console
 import Core
 import Glibc
+import Recovery
 import Testing
 import Threads
 import Transfer

@@ -112,6 +112,10 @@ import Testing
         #expect(ending.output == "kho \(Version.current)" && ending.status == 0)
     }
 
+    /// Made once, since the parser goes through all commands for it.
+    private static let completion: (output: String, errors: String, status: Int32) =
+        CommandLineTests().ending("--generate-completion-script bash")
+
     /// In a shell, as after the command that `kho --help` names.
     @Test(arguments: [
         ("kho stat", "status"), ("kho status --wat", "--watch"), ("kho node li", "list"),
@@ -119,7 +123,7 @@ import Testing
         ("kho get units 01 --cons", "--consistency"), ("kho member l", "list"),
     ])
     func bashCompletesCommands(_ line: String, _ expected: String) throws {
-        let script = ending("--generate-completion-script bash")
+        let script = Self.completion
         #expect(script.status == 0)
         #expect(
             Ending.ending(of: CleanExit.helpRequest(Kho.self)).output.contains("kho --generate-completion-script bash"))

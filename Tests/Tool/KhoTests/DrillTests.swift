@@ -11,6 +11,7 @@ import TestArchive
 import Testing
 
 @testable import ClusterAdmin
+@testable import Recovery
 
 /// The drill and the extraction of logs, on an archive with two backups and a query node's three marked lines.
 @Suite struct DrillTests {

@@ -3,6 +3,7 @@ import KhoClient
 import Testing
 
 @testable import ClusterAdmin
+@testable import Recovery
 @testable import kho
 
 @Suite struct ErrorMappingTests {

@@ -89,6 +89,6 @@ import Testing
 
     @Test func onlyPagesOfHelpAreTranslated() throws {
         #expect(HelpPage.isPage(Kho.helpMessage()))
-        #expect(!HelpPage.isPage(Kho.completionScript(for: .bash)))
+        #expect(!HelpPage.isPage(VersionCommand.completionScript(for: .bash)))
     }
 }

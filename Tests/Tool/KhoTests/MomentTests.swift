@@ -2,6 +2,7 @@ import ClusterAdmin
 import Console
 import Core
 import Records
+import Recovery
 import Replay
 import Testing
 

@@ -9,6 +9,7 @@ import Testing
 import Volumes
 
 @testable import ClusterAdmin
+@testable import Recovery
 
 /// Where commands decrypt. `/proc` stands for a volume that is encrypted on no machine.
 @Suite struct ScratchPlaceTests {

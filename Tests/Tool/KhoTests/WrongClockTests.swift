@@ -4,6 +4,7 @@ import KhoClient
 import Testing
 
 @testable import ClusterAdmin
+@testable import Recovery
 
 /// What `kho` makes of clocks that are wrong, or were.
 @Suite struct WrongClockTests {

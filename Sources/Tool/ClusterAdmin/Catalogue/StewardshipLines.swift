@@ -62,12 +62,6 @@ struct StewardshipLines {
         return "from \(first) until \(localization.end(ofTerm: TimestampText.write(until)))"
     }
 
-    /// `from 2027-03-01 until 2027-03-02`; nil if the document is no pause.
-    static func span(of pause: Document, _ localization: Localization) -> Message? {
-        guard let from = pause["from"]?.string, let until = pause["until"]?.string else { return nil }
-        return "from \(localization.start(ofTerm: from)) until \(localization.end(ofTerm: until))"
-    }
-
     /// When, who and why.
     private func line(of stamp: SeenStamp) -> Report.Line {
         let role = localization.word(stamp.isBySteward ? "steward" : "administrator")

@@ -124,7 +124,7 @@ package struct ClusterAccess: Sendable {
 extension Settings {
     /// The caller's certificate, its key and the authority.
     func tls() throws(CommandError) -> KhoTLS {
-        guard let certificate, let key else { throw missing("client certificate", flag: "--cert and --key", variable: "KHO_CERT and KHO_KEY") }
+        guard let certificate, let key else { throw missing("client certificate", flag: "--cert and --cert-key", variable: "KHO_CERT and KHO_KEY") }
         guard let ca else { throw missing("authority certificate", flag: "--ca", variable: "KHO_CA") }
         let tls = KhoTLS(certificate: certificate.value, key: key.value, authority: ca.value)
         for warning in tls.warnings { StandardStreams.warn(.relayed(warning)) }

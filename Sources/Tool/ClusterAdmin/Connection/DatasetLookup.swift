@@ -72,8 +72,7 @@ extension DatasetDescription {
     /// Gives the notice of a pause to a system that only reads, once in a process.
     fileprivate func warnOfPause() {
         guard let pause = summary?.pause, !Self.hasWarned.exchange(true, ordering: .relaxed) else { return }
-        let times: Document = ["from": .string(TimestampText.write(pause.from)), "until": .string(TimestampText.write(pause.until))]
-        guard let span = StewardshipLines.span(of: times, .current) else { return }
+        let span = StewardshipLines.span(from: pause.from, until: pause.until, .current)
         StandardStreams.warn("\(Message("your access to dataset \(code)")) has a pause \(span): \"\(pause.reason)\"")
     }
 

@@ -57,7 +57,6 @@ package struct Progress: Sendable {
     private let terminal: Terminal
     private let start: MonotonicTime
     private var shown: MonotonicTime
-    private var hasBar = false
     private let write: @Sendable (String) -> Void
 
     private static let millisecondsOfBar: UInt64 = 100

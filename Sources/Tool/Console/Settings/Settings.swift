@@ -38,7 +38,7 @@ package struct Settings: Equatable, Sendable {
     ) throws(CommandError) -> Settings {
         func variable(_ name: String) -> String? { environment(name).flatMap { $0.isEmpty ? nil : $0 } }
         let name = contextName ?? variable("KHO_CONTEXT") ?? contexts.current
-        var layers: [(source: (String) -> String, reach: Reach)] = [({ "--" + $0 }, flags)]
+        var layers: [(source: (String) -> String, reach: Reach)] = [({ $0 == "key" ? "--cert-key" : "--" + $0 }, flags)]
         let variables = [
             "endpoints": "KHO_ENDPOINTS", "admin-endpoints": "KHO_ADMIN_ENDPOINTS", "cert": "KHO_CERT", "key": "KHO_KEY", "ca": "KHO_CA",
         ]
@@ -114,7 +114,7 @@ package struct Settings: Equatable, Sendable {
         var error = Self.missing(what, flag: flag, variable: variable)
         guard context != nil || endpoints != nil || adminEndpoints != nil || certificate != nil || ca != nil else { return error }
         let examples = [
-            "--endpoints": "--endpoints HOST:7400", "--admin-endpoints": "--admin-endpoints HOST:7402", "--cert and --key": "--cert FILE --key FILE", "--ca": "--ca FILE",
+            "--endpoints": "--endpoints HOST:7400", "--admin-endpoints": "--admin-endpoints HOST:7402", "--cert and --cert-key": "--cert FILE --cert-key FILE", "--ca": "--ca FILE",
         ]
         if let example = examples[flag] { error.remedy = context.map { "kho context add \($0) \(example)" } ?? .verbatim(example) }
         return error
@@ -124,7 +124,7 @@ package struct Settings: Equatable, Sendable {
     package static func missing(_ what: String, flag: String, variable: String) -> CommandError {
         .configuration(
             "no \(words: what) configured", details: ["set \(flag), \(variable), a context or \(systemFile)"],
-            remedy: "kho context add NAME --admin-endpoints HOST:7402 --endpoints HOST:7400 --cert FILE --key FILE --ca FILE")
+            remedy: "kho context add NAME --admin-endpoints HOST:7402 --endpoints HOST:7400 --cert FILE --cert-key FILE --ca FILE")
     }
 
     /// For `kho context show`.

@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterAdmin
 import Console
 import Core
+import Recovery
 
 extension ArchiveCommand {
     /// `kho archive logs`

@@ -52,7 +52,7 @@ struct ArchiveOptions: ParsableArguments {
 
 /// `--backup-key`, where the folder of `kho start` has a default for it.
 struct BackupKeyOption: ParsableArguments {
-    @Option(help: ArgumentHelp("Backup key that the node encrypted it with.", valueName: "file"), completion: .file())
+    @Option(help: ArgumentHelp("Key file of the backups.", valueName: "file"), completion: .file())
     var backupKey: String?
     @OptionGroup var former: FormerKeyOption
 

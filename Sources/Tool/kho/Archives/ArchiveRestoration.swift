@@ -6,6 +6,7 @@ import Core
 import Localization
 import NodeFiles
 import Records
+import Recovery
 import Replay
 import Store
 

@@ -22,7 +22,7 @@ extension ArchiveCommand {
                 """)
         @Argument(help: "Directory of the archive.", completion: .directory)
         var directory: String?
-        @Flag(help: "Also require all that the node of this machine counts as stored, and tell it of the outcome.")
+        @Flag(help: "Also require every file that this machine's node counts as stored, and report the result to it.")
         var local: Bool = false
         @Flag(help: "With --local, accept the missing and changed files that the newest verified backup does not need.")
         var acceptLoss: Bool = false

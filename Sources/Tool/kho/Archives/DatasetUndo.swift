@@ -32,7 +32,7 @@ struct DatasetUndo: AsyncParsableCommand {
     var by: String?
     @Flag(help: "Show what would change. Write nothing.")
     var dryRun: Bool = false
-    @Flag(help: "Go on with an archive that lacks the cluster's later writes.")
+    @Flag(help: "Continue even if the archive lacks the cluster's later writes.")
     var trustArchive: Bool = false
     @Option(
         help: ArgumentHelp(

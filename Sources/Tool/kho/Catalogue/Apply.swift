@@ -10,11 +10,10 @@ struct ApplyCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "apply", abstract: "Create or update catalogue objects from files.",
         discussion: """
-            For example: kho apply -f catalogue/*.yaml
-
-            Each object names its kind: agency, principal, issuer, dataset or agreement. All objects take effect together, or none does; more than 1,000 objects or 1 MiB \
-            are applied in several steps. What a file leaves out of an object stays as it is, and an object that no file names stays too. A file can be applied \
-            again. kho diff shows before what would change.
+            Each object names its kind: agency, principal, issuer, dataset or agreement. All objects take effect \
+            together, or none does; more than 1,000 objects or 1 MiB are applied in several steps. Objects and \
+            settings that the files omit keep their values. A file can be applied again. kho diff previews the \
+            changes.
             """)
     @OptionGroup var apply: ApplyOptions
     @OptionGroup var cluster: ClusterOptions

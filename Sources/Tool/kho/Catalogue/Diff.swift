@@ -8,11 +8,10 @@ struct DiffCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "diff", abstract: "Show how the catalogue differs from files.",
         discussion: """
-            For example: kho diff -f catalogue/*.yaml
-
-            A node compares the files with its catalogue and changes nothing. A line begins with + for what kho apply would \
-            add, - for what it would delete, ~ for what it would change, and = for what stays as it is, whatever the file says. \
-            LOSES DATA marks a change that deletes values of records, SHOWS MORE one that lets somebody see more than before.
+            A node compares the files with its catalogue and changes nothing. A line begins with + for what kho apply \
+            would add, - for what it would delete, ~ for what it would change, and = for what stays as it is, whatever \
+            the file says. LOSES DATA marks a change that deletes values of records. SHOWS MORE marks a change that \
+            widens access.
 
             Exit status 2 if anything differs.
             """)

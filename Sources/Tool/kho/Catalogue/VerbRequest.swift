@@ -91,7 +91,7 @@ extension CommandError {
 
 /// `--reason`, where it may be left out.
 struct ReasonOption: ParsableArguments {
-    @Option(help: ArgumentHelp("Why; it is kept with who did it and when.", valueName: "text"))
+    @Option(help: ArgumentHelp("Reason, stored with the name of the caller and the time.", valueName: "text"))
     var reason: String?
 }
 
@@ -118,7 +118,7 @@ struct PauseOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Last day of the pause in Vietnam, or the time at which it ends.", valueName: "day"))
     var until: String?
     @OptionGroup var why: ReasonOption
-    @Flag(help: "Begin without the notice that the rules ask for; at once, if --from is left out.")
+    @Flag(help: "Skip the notice that the rules require. Without --from, begin at once.")
     var urgent = false
     @Flag(help: "End the pause that is announced or in force.")
     var cancel = false

@@ -32,7 +32,7 @@ struct CertCommand: ParsableCommand {
 
     /// Of the commands that can lock somebody out.
     struct LockoutOptions: ParsableArguments {
-        @Flag(help: "Go on although a node or a client would be locked out.")
+        @Flag(help: "Continue even if a node or a client would be locked out.")
         var yes = false
         @OptionGroup var cluster: ClusterOptions
 
@@ -65,8 +65,9 @@ struct CertCommand: ParsableCommand {
     struct Authority: AsyncParsableCommand {
         static let configuration = CommandConfiguration(commandName: "ca", abstract: "Create the certificate authority of a new cluster: ca.crt, ca.key.",
             discussion: """
-                To change the authority of a running cluster: kho cert ca --next, and copy ca.crt to all nodes and clients; kho cert renew, and copy the new \
-                certificates; kho cert ca --only-new, and copy ca.crt again. Nodes take up new files by themselves.
+                To change the authority of a running cluster: kho cert ca --next, and copy ca.crt to all nodes and \
+                clients; kho cert renew, and copy the new certificates; kho cert ca --only-new, and copy ca.crt again. \
+                Nodes reload the files automatically.
 
                 --only-new first asks the nodes of the context whether anybody still uses the old authority.
                 """)

@@ -13,11 +13,12 @@ extension ClusterCommand {
         static let configuration = CommandConfiguration(
             abstract: "Finish an upgrade: let the cluster use what its new release can do.",
             discussion: """
-                For the time after an upgrade of all nodes, once nobody wants to go back. It raises the cluster's level, which \
-                kho cluster status shows: what a new release does otherwise than the last one begins with a new level.
+                Run it after all nodes are upgraded, once you no longer need to downgrade. It raises the cluster's \
+                level, which kho cluster status shows. Where the new release behaves differently, it does so from the \
+                new level on.
 
-                This cannot be undone. From then on a release that does not know the level refuses to start on these nodes, and \
-                only a backup leads back. Asks for confirmation; without a terminal, --yes is needed.
+                This cannot be undone. From then on a release that does not know the level refuses to start on these \
+                nodes, and a downgrade needs a backup. Asks for confirmation; without a terminal, --yes is needed.
                 """)
         @Option(
             parsing: .upToNextOption,

@@ -24,8 +24,8 @@ extension NodeCommand {
 
                 --timeout bounds each wait without progress, not the whole command.
 
-                With --local, for a timer on the node's machine: the first backup of each day is verified. Of the last day all stay, of each day before one, and \
-                always the last one that was verified.
+                --local is for a timer on the node's machine. It verifies the first backup of each day. Kho keeps all \
+                backups of the last 24 hours, one a day before that, and the newest verified one.
                 """)
         @Argument(help: "Member name, or administration address HOST:7402.")
         var node: String?
@@ -35,7 +35,7 @@ extension NodeCommand {
             help: ArgumentHelp("Back up the node of this machine to a new file in a directory, by the node's own certificate.", valueName: "directory"),
             completion: .directory)
         var local: String?
-        @Option(help: ArgumentHelp("With --local, keep the backups of so many days, such as 30d, and delete older ones.", valueName: "days"))
+        @Option(help: ArgumentHelp("With --local, delete backups older than this, such as 30d.", valueName: "days"))
         var keep: DayCount?
         @Option(help: ArgumentHelp("With --local, configuration file of the node.", valueName: "file"), completion: .file(extensions: ["toml"]))
         var config = "/etc/kho/khod.toml"

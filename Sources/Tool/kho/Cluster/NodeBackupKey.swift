@@ -3,6 +3,7 @@ import Backup
 import ClusterAdmin
 import Console
 import Core
+import Recovery
 
 extension NodeCommand {
     /// `kho node backup-key`

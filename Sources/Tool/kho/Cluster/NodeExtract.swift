@@ -7,6 +7,7 @@ import Core
 import Localization
 import NodeFiles
 import Records
+import Recovery
 import Replay
 import Store
 import Tabular
@@ -34,7 +35,7 @@ extension NodeCommand {
         var target: String?
         @Option(help: "File format (default: by the file's name, else jsonl).")
         var format: ExportFormat?
-        @Flag(help: "Write CSV for a spreadsheet: with a byte order mark, and no text as a formula.")
+        @Flag(help: "Write CSV for a spreadsheet: add a byte order mark, and escape formulas.")
         var bom: Bool = false
         @OptionGroup var scratch: ScratchOptions
         @Flag(help: "With an archive: extract despite a later gap, which may hide erasures.")

@@ -17,18 +17,19 @@ extension NodeCommand {
                 newest log (kho cluster status names it), as the user that runs khod, while khod is stopped. Then start \
                 khod, and add all other nodes with empty data directories.
 
-                Everything on this node's disk stays, also what it had not heard to be decided. What only the lost nodes \
-                had is gone, revocations of agreements too: review them first. The lost nodes must never start again with \
-                their old data. A query node can be recovered with role = "storage" in its configuration.
+                Every log entry on this node is kept, even if it was not known to be committed. Writes that only the \
+                lost nodes had are gone. These may include revocations, so review the agreements first. The lost nodes \
+                must never start again with their old data. A query node can be recovered with role = "storage" in its \
+                configuration.
 
-                The state is copied, so it needs the same space again. The old one is put aside in DATA/lost.
+                The state is copied, so it needs the same space again. The old one is moved to DATA/lost.
 
                 The command first asks the old members. It refuses while they have a leader or a majority, when one \
                 has a newer log, and when one is in a new cluster already. So leave the other surviving nodes running \
                 until it has ended.
 
-                If a wrong clock has moved the log's time ahead, correct the clock. The log's time then stands still \
-                until the clock reaches it. To set it back instead, stop all nodes and recover the last leader with \
+                If a wrong clock has moved the log's time ahead, correct the clock. The log's time then stops until \
+                the clock reaches it. To set it back instead, stop all nodes and recover the last leader with \
                 --rewind-time.
                 """)
 
@@ -36,7 +37,7 @@ extension NodeCommand {
             help: ArgumentHelp("Configuration file of the node's khod.", valueName: "file"),
             completion: .file(extensions: ["toml"]))
         var config = "/etc/kho/khod.toml"
-        @Option(help: ArgumentHelp("The cluster's name, to skip the question for it.", valueName: "name"))
+        @Option(help: ArgumentHelp("Name of the cluster; skips the confirmation.", valueName: "name"))
         var cluster: String?
         @OptionGroup var options: NewClusterOptions
         @OptionGroup var output: OutputOptions

@@ -5,6 +5,7 @@ import Console
 import Core
 import NodeFiles
 import Records
+import Recovery
 import Replay
 
 extension NodeCommand {

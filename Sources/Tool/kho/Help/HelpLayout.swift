@@ -39,8 +39,6 @@ enum HelpLayout {
 
             A context saves addresses and certificate, so that they need not be typed: kho context add --help
 
-            Where --key is the key of a record, --cert-key names the private key.
-
             OPTIONS:\(connectionRows.joined())
 
             """

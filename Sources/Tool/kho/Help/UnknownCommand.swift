@@ -36,7 +36,7 @@ enum UnknownCommand {
         "join": "kho member add --learner HOST:7402",
         "leader": "kho cluster status",
         "list": "kho dataset list",
-        "login": "kho context add NAME --admin-endpoints HOST:7402 --cert FILE --key FILE --ca FILE",
+        "login": "kho context add NAME --admin-endpoints HOST:7402 --cert FILE --cert-key FILE --ca FILE",
         "logs": "journalctl -u khod, or the .log files in the directory of kho start",
         "ls": "kho dataset list",
         "members": "kho member list",

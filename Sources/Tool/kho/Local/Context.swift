@@ -8,8 +8,6 @@ struct ContextCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "context", abstract: "Manage contexts: saved addresses and certificates of clusters.",
         discussion: """
-            For example: kho context add main --admin-endpoints n1:7402,n2:7402 --endpoints q1:7400 --cert admin.crt --key admin.key --ca ca.crt
-
             Contexts are stored in ~/.config/kho/contexts.toml, or in the file that KHO_CONTEXT_FILE names.
             """,
         subcommands: [Add.self, Use.self, List.self, Show.self, Remove.self])
@@ -65,7 +63,7 @@ struct ContextCommand: ParsableCommand {
             new.key = reach.key.map(Paths.absolute) ?? new.key
             new.ca = reach.ca.map(Paths.absolute) ?? new.ca
             guard (new.certificate == nil) == (new.key == nil) else {
-                throw CommandError.usage("--cert and --key belong together: give both")
+                throw CommandError.usage("--cert and --cert-key belong together: give both")
             }
             return new
         }

@@ -4,13 +4,33 @@ import Console
 import KhoClient
 
 /// The options of every command that connects to a cluster.
+///
+/// It repeats those of `ReachOptions` and has no option group. A debug build of the parser validates a group again for
+/// each group around it, so each level of nesting makes a command's start and its help four times slower.
 struct ClusterOptions: ParsableArguments {
-    @OptionGroup var reach: ReachOptions
-    @OptionGroup var context: ContextOptions
+    @Option(help: ConnectionHelp.endpoints) var endpoints: String?
+    @Option(help: ConnectionHelp.adminEndpoints) var adminEndpoints: String?
+    @Option(help: ConnectionHelp.cert, completion: .file()) var cert: String?
+    @Option(help: ConnectionHelp.certKey, completion: .file()) var certKey: String?
+    @Option(help: ConnectionHelp.ca, completion: .file()) var ca: String?
+    /// The former name of `--cert-key`.
+    @Option(help: .private) var key: String?
+    @Option(help: ConnectionHelp.context) var context: String?
     @Option(help: ArgumentHelp("Time limit, such as 500ms, 10s or 2m.", valueName: "time"))
     var timeout = TimeSpan(milliseconds: 10_000)
 
-    var access: ClusterAccess { ClusterAccess(reach: reach.reach, contextName: context.context, timeout: timeout) }
+    var access: ClusterAccess {
+        let reach = Reach(
+            endpoints: ReachOptions.split(endpoints), adminEndpoints: ReachOptions.split(adminEndpoints),
+            certificate: cert, key: certKey ?? key, ca: ca)
+        return ClusterAccess(reach: reach, contextName: context, timeout: timeout)
+    }
+
+    func validate() throws {
+        var former = FormerKeyOption()
+        former.key = key
+        try former.check(against: certKey, of: "--cert-key")
+    }
 
     func settings() throws(CommandError) -> Settings { try access.settings() }
     func client(toWrite: Bool = false) async throws(CommandError) -> KhoClient {

@@ -14,7 +14,7 @@ extension CSVDialect.Separator: ExpressibleByArgument {}
 struct OutputOptions: ParsableArguments {
     @Option(name: [.customShort("o"), .customLong("output")], help: "Output format.")
     var output: OutputFormat = .table
-    @Flag(help: "Write CSV for a spreadsheet: with a byte order mark, and no text as a formula.")
+    @Flag(help: "Write CSV for a spreadsheet: add a byte order mark, and escape formulas.")
     var bom: Bool = false
 
     func validate() throws {
@@ -31,9 +31,9 @@ struct OutputOptions: ParsableArguments {
 
 /// How to reach the cluster; what is not given comes from the environment, the context or /etc/kho/kho.toml.
 struct ReachOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("Query nodes, HOST[:7400], comma-separated.", valueName: "hosts"))
+    @Option(help: ConnectionHelp.endpoints)
     var endpoints: String?
-    @Option(help: ArgumentHelp("Nodes' administration addresses, HOST[:7402], comma-separated.", valueName: "hosts"))
+    @Option(help: ConnectionHelp.adminEndpoints)
     var adminEndpoints: String?
     @OptionGroup var identity: CertificateOptions
     @OptionGroup var former: FormerKeyOption
@@ -53,7 +53,7 @@ struct ReachOptions: ParsableArguments {
 
 /// The context to use.
 struct ContextOptions: ParsableArguments {
-    @Option(help: ArgumentHelp("Context to use instead of the current one.", valueName: "name"))
+    @Option(help: ConnectionHelp.context)
     var context: String?
 }
 

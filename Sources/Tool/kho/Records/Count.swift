@@ -70,7 +70,7 @@ struct CountCommand: AsyncParsableCommand {
         let total = reply.value.reduce(Int64(0)) { $0 + Int64($1.records) }
         var body = members(dataset, total, reply.info)
         body += [.init("by", .string(field.name)), .init("groups", .array(groups))]
-        var columns = [Table.Column.named(field.name.uppercased(), "value"), records]
+        var columns = [Table.Column.named(field.name.uppercased(), "value", RecordRows.style(field.kind)), records]
         if hasNames { columns.insert(Table.Column("NAME", "name"), at: 1) }
         return Report(schema: schema, body: .object(body), rows: "groups", columns: columns)
     }

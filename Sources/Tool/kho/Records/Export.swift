@@ -17,17 +17,19 @@ struct ExportCommand: AsyncParsableCommand {
             Records are written in key order, as CSV with a header line, as JSON lines, or as a workbook of Excel (.xlsx). kho import reads the same values from \
             each. A value that you may not see is written as {"withheld":true}, in a workbook as ‹withheld›, which an import rejects.
 
-            For Excel write a workbook: it reads CSV by its own settings, and takes the zeros away from codes. A workbook has at most 1,048,575 records and \
-            32,767 characters a cell; its times are Vietnam's (+07:00).
+            For Excel, write a workbook: Excel reads CSV by its own settings, and drops the leading zeros of codes. A \
+            workbook has at most 1,048,575 records and 32,767 characters in a cell; its times are Vietnam's (+07:00).
 
-            In CSV an empty cell is null and "" an empty string. Texts that an import would take for something else stand in quotation marks, such as "NULL" and \
-            "#N/A", and so may the first fraction, such as "4.567", which could be thousands. A list is a|b, or a JSON array if an element is empty, has a bar, \
-            comma or semicolon, or begins or ends with a blank.
+            In CSV, an empty cell is null and "" is an empty string. Text that an import could misread is quoted, such \
+            as "NULL" and "#N/A". The first fraction may be quoted too, so that "4.567" is not read as thousands. A \
+            list is a|b, or a JSON array if an element is empty, has a bar, comma or semicolon, or begins or ends with \
+            a space.
 
             With --bom or --separator ';' a text that begins with =, +, - or @ gets an apostrophe, so that no spreadsheet computes it. kho import removes it.
 
-            The right to scan is needed; an agreement for export alone is not enough. A record that changes during the export is written as it was before or \
-            after the change. The progress is kept in FILE.kho-export, for --resume; a workbook begins anew.
+            The right to scan is needed; an agreement for export alone is not enough. A record that changes during the \
+            export is written as it was before or after the change. The progress is kept in FILE.kho-export, for \
+            --resume; the export of a workbook starts again.
 
             An earlier file is replaced only when the export is complete. Until then the records are in FILE.kho-part.
             """)
@@ -42,7 +44,7 @@ struct ExportCommand: AsyncParsableCommand {
     var format: ExportFormat?
     @Flag(help: "Begin CSV with a byte order mark, by which Excel knows that it is UTF-8.")
     var bom = false
-    @Option(help: ArgumentHelp("What stands between the cells of CSV; with ';' numbers have a decimal comma.", valueName: "sign"))
+    @Option(help: ArgumentHelp("Column separator of CSV; with ';' numbers have a decimal comma.", valueName: "sign"))
     var separator = CSVDialect.Separator.comma
     @Option(name: .customLong("where"), help: ArgumentHelp("Filter, such as \"district = 'D01' AND workers >= 5\".", valueName: "filter"))
     var filter = ""

@@ -65,8 +65,9 @@ struct GetCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "get", abstract: "Read one record.",
         discussion: """
-            Only fields that your certificate gives a right to are shown. ‹withheld› (JSON: {"withheld":true}) is a value that you may not see in this record, – \
-            (JSON: null) a field without a value. Exit status 1 if there is no such record, or you may not see it.
+            Only fields that your certificate gives a right to are shown. ‹withheld› (JSON: {"withheld":true}) is a \
+            value that you may not see in this record. – (JSON: null) is a field without a value. Exit status 1 if \
+            there is no such record, or you may not see it.
             """)
     @OptionGroup var records: RecordOptions
     @Argument(help: "Record key.") var key: String
@@ -100,6 +101,7 @@ struct GetCommand: AsyncParsableCommand {
             body: ["dataset": .string(rows.dataset.code), "index": .int(Int64(clamping: info.appliedIndex.rawValue)), "record": document],
             emphasis: RecordRows.emphasis)
         report.listed = .object([.init(rows.dataset.keyName, document["key"] ?? .null)] + (document["fields"]?.members ?? []))
+        report.timestamps = rows.timestamps
         return report
     }
 }

@@ -11,23 +11,23 @@ struct WatchCommand: AsyncParsableCommand {
         commandName: "watch", abstract: "Print what has changed in a dataset since the last run.",
         discussion: """
             Prints JSON lines. {"begins":true} starts a new copy, and every record that you may see follows. A line \
-            with "fields" is a record as it is now, and one with "removed" a key to remove. At {"whole":true} the \
-            copy equals what you may see.
+            with "fields" is a record as it is now, and a line with "removed" is a key to remove. At {"whole":true} \
+            the copy equals what you may see.
 
             The position file is replaced only after the lines were written. After a failure some lines may come \
             again; the last one of a key counts.
 
-            The dataset must say changes: true, and you need the actions watch and scan.
+            The dataset must have changes: true, and you need the actions watch and scan.
             """)
 
     @Argument(help: "Dataset code.") var dataset: String
     @Option(
-        help: ArgumentHelp("File that keeps how far the command has come; the first run makes it.", valueName: "file"),
+        help: ArgumentHelp("File that stores the position; the first run creates it.", valueName: "file"),
         completion: .file())
     var position: String
     @Flag(help: "Keep printing changes until Ctrl-C, also through outages of the cluster.")
     var follow = false
-    @Flag(help: "Where a new copy begins, leave out the records that are there already.")
+    @Flag(help: "Start a new copy with the next change, without the existing records.")
     var fromNow = false
     @Option(help: ArgumentHelp("Only keys with this prefix.", valueName: "text"))
     var prefix: String?

@@ -11,7 +11,7 @@ struct AgreementCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "agreement", abstract: "Manage agreements, which grant agencies access to datasets.",
         discussion:
-            "A steward uses these commands for its agency, with its own certificate; delete excepted.",
+            "A steward can use all of these commands but delete, for its agency and with its own certificate.",
         subcommands: [
             List.self, Show.self, ApplyObjects<AgreementNoun>.self, Propose.self, Withdraw.self, Approve.self,
             Refuse.self, Suspend.self, Pause.self, Revoke.self, DeleteObject<AgreementNoun>.self,
@@ -79,6 +79,7 @@ struct AgreementCommand: ParsableCommand {
         func run() async throws {
             let requests = try files.file.flatMap { try ObjectFile.read($0) }
             for request in requests { try Self.check(request) }
+            for warning in [ObjectChange](requests).exportWarnings { StandardStreams.warn(warning) }
             let port = try cluster.stewardPort()
             try await VerbRequest.each(of: requests, output) { request throws(CommandError) in
                 do throws(CommandError) {

@@ -22,7 +22,7 @@ extension AgreementCommand {
         static let configuration = CommandConfiguration(
             abstract: "Put an agreement into force.",
             discussion: """
-                The options can only narrow the agreement, and no verb widens it again: try them with --dry-run \
+                The options can only narrow the agreement, and no command widens it again: try them with --dry-run \
                 first. What the agreement then grants is printed. Every reading action also gives the records' keys.
                 """)
         @Option(help: ArgumentHelp("Grant only these of its fields, comma-separated.", valueName: "fields"))
@@ -40,7 +40,7 @@ extension AgreementCommand {
             help: ArgumentHelp("A lower daily limit of records with personal data.", valueName: "number"))
         var recordsADay: Int64?
         @Option(
-            help: ArgumentHelp("Refuse if it has changed since the --dry-run that printed this.", valueName: "digest"))
+            help: ArgumentHelp("Digest from --dry-run; refuse if the agreement has changed.", valueName: "digest"))
         var seen: String?
         @OptionGroup var letter: ReferenceOption
         @OptionGroup var state: State
@@ -71,7 +71,7 @@ extension AgreementCommand {
     /// `kho agreement refuse`
     struct Refuse: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Refuse a proposal. Its state is then revoked.")
-        @Option(help: ArgumentHelp("Why; the agency that asked reads it.", valueName: "text"))
+        @Option(help: ArgumentHelp("Reason, shown to the agency that asked.", valueName: "text"))
         var reason: String
         @OptionGroup var agreement: Subject
 

@@ -175,7 +175,7 @@ struct DisclosureCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Check the files of the disclosure log against the cluster's marks.",
             discussion: """
-                Names the first stretch of each log that does not fit its mark. The exit status is then 2, as it is \
+                Names the first part of each log that does not match its mark. The exit status is then 2, as it is \
                 when a log cannot be checked.
                 """)
         @Option(help: ArgumentHelp("Accept that a log's first files are missing before this day.", valueName: "day"))

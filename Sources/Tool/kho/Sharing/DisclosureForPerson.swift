@@ -7,6 +7,7 @@ import Inquiries
 import KhoClient
 import Localization
 import Records
+import Recovery
 
 /// `kho disclosure search --for-person`
 extension DisclosureCommand.Search {

@@ -14,22 +14,22 @@ import Tokens
 /// `kho token`
 struct TokenCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "token", abstract: "Check and make signed tokens, which say to a gateway's nodes who asks.",
+        commandName: "token", abstract: "Check and make signed tokens, which identify the caller of a gateway.",
         subcommands: [Check.self, Make.self])
 
     /// `kho token check FILE`
     struct Check: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Show why a token is taken or refused, rule by rule.",
+            abstract: "Show why a token is accepted or refused, rule by rule.",
             discussion: """
-                A node judges the token by its catalogue and its time. The token is neither printed nor logged.
+                A node checks the token against its catalogue and its clock. The token is neither printed nor logged.
                 Exit status 2 if a rule refuses it.
                 """)
         @Argument(
             help: ArgumentHelp("File that holds the token alone; - for the standard input.", valueName: "file"),
             completion: .file())
         var file: String
-        @Option(help: ArgumentHelp("Issuer that the token should be of, by its code.", valueName: "code"))
+        @Option(help: ArgumentHelp("Code of the issuer to check the token against.", valueName: "code"))
         var issuer: String
         @Option(
             help: ArgumentHelp(
@@ -95,7 +95,7 @@ struct TokenCommand: ParsableCommand {
         static func report(_ reply: AdminClient.Reply<TokenCheckAnswer>) -> Report {
             let answer = reply.answer
             var heading = "issuer \(answer.issuer) at \(answer.time)"
-            if let principal = answer.principal { heading += ": the token stands for \(principal)" }
+            if let principal = answer.principal { heading += ": the token identifies \(principal)" }
             return Report(
                 schema: "kho.token.check/1", body: reply.document, rows: "rules",
                 columns: [
@@ -115,20 +115,18 @@ struct TokenCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Make a token for a system that signs for itself.",
             discussion: """
-                Use it where a system or a bus can send only a fixed header. Whoever has the token can use it until it ends, or until its key is taken out of \
-                the issuer, so keep it like a password. An RSA key signs with RS256, a key on the curve P-256 with ES256:
-                openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out NEW-FILE
-                openssl pkey -in NEW-FILE -pubout
-                The second command prints what the issuer's "keys" take (kho issuer apply).
+                Use it where a system or a bus can send only a fixed header. Treat the token like a password: anyone \
+                can use it until it expires, or until its key is removed from the issuer. An RSA key signs with RS256, \
+                and a key on the curve P-256 with ES256.
                 """)
         @Option(help: ArgumentHelp("Private key to sign with (PEM); required.", valueName: "file"), completion: .file())
         var signingKey: String?
         @OptionGroup var former: FormerKeyOption
-        @Option(help: ArgumentHelp("The claim iss, as \"issuer\" of the issuer says.", valueName: "text"))
+        @Option(help: ArgumentHelp("The claim iss: the value of \"issuer\" in the issuer's file.", valueName: "text"))
         var issuer: String
         @Option(help: ArgumentHelp("The claim aud: the service that the token is for.", valueName: "text"))
         var aud: String?
-        @Option(help: ArgumentHelp("How long the token is good for, such as 15m, 12h or 365d.", valueName: "time"))
+        @Option(help: ArgumentHelp("Lifetime of the token, such as 15m, 12h or 365d.", valueName: "time"))
         var expires: TokenLifetime
         @Option(
             help: ArgumentHelp(
