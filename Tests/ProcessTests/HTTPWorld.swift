@@ -109,8 +109,7 @@ import Tabular
             world.cluster, certificate: identity, url: url, nodes: nodes, more: lines.joined(separator: "\n"),
             arguments: patience.map { ["--patience", "\($0)"] } ?? [])
         world.ends(service.process)
-        try await wait(for: "kho-http", seconds: 30, saying: { (try? Files.text(service.files + ".err")) ?? "" })
-        {
+        try await wait(for: "kho-http", seconds: 30, saying: { (try? Files.text(service.files + ".err")) ?? "" }) {
             guard let socket = try? HTTPSocket(port: service.monitor) else { return false }
             socket.send("GET /\(nodes == nil ? "readyz" : "livez") HTTP/1.1\r\nHost: a\r\n\r\n")
             return try socket.answer().status == 200

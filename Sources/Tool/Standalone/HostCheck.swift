@@ -13,7 +13,7 @@ enum HostCheck {
                 case nil: "the host name \"\(host)\" is found neither in /etc/hosts nor in DNS"
                 case host: "\(host) is not an address of this machine"
                 case let address?:
-            "the host name \"\(host)\" leads to \(address), which is not an address of this machine"
+                    "the host name \"\(host)\" leads to \(address), which is not an address of this machine"
                 }
             throw CommandError(8109, message, details: [.verbatim(reason)], remedy: remedy, status: .configuration)
         }

@@ -6,7 +6,9 @@ extension TemporaryFolder {
     /// A folder below `TMPDIR`, `/dev/shm` or `/tmp`. The rig cannot go on without one.
     static func forRig() -> TemporaryFolder {
         let isInMemory = getenv("TMPDIR") == nil && access("/dev/shm", W_OK) == 0
-        do throws(FileError) { return try TemporaryFolder(prefix: "kho-crash", in: isInMemory ? "/dev/shm" : nil) } catch {
+        do throws(FileError) {
+            return try TemporaryFolder(prefix: "kho-crash", in: isInMemory ? "/dev/shm" : nil)
+        } catch {
             unreachable("no folder can be made in \(error.path)")
         }
     }
