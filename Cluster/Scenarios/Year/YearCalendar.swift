@@ -81,7 +81,7 @@ import Records
              fields: [note, name, address, born], purpose: Quản lý thuế}
             """
         let proposal: Document = try await site.kho("agreement propose -f", site.file("tax.yaml", request), as: "tax")
-        taxAgreement = try (proposal["objects"]?.array?.first ?? proposal).text("code")
+        taxAgreement = try (proposal["objects"]?.array?.first ?? proposal).required("code")
         let copied: String = Citizens.communes[Citizens.copiedCommune]
         let grant: Grant = .init(taxAgreement, fields: ["note", "name", "address"]) { commune, _ in commune == copied }
         try await faults.strike(.kill(.query)) { [self] in
@@ -269,13 +269,13 @@ import Records
 
     /// Replays the lost site's archive from April on, and extracts the citizens of that month.
     private func drill() async throws {
-        let cluster: String = "--cluster-id \(try firstBackup.text("clusterID")) --backup-key"
+        let cluster: String = "--cluster-id \(try firstBackup.required("clusterID")) --backup-key"
         try await faults.strike(.kill(.leader)) { [self] in
             let report: Document = try await site.kho("archive verify " + cluster, site.key, site.archive)
             let rows: [Document] = report["checked"]?.array ?? []
-            let counts: [String] = try rows.map { try "\($0.number("count")) \($0.text("what"))" }
+            let counts: [String] = try rows.map { try "\($0.number("count")) \($0.required("what"))" }
             let isWhole: Bool =
-                try firstBackup.text("file").hasSuffix(report.text("backup")) && report["warnings"] == []
+                try firstBackup.required("file").hasSuffix(report.required("backup")) && report["warnings"] == []
                 && rows.count { $0["count"] != 0 } == 4
             check(
                 "the lost site's archive passes the drill: " + counts.joined(separator: ", "),

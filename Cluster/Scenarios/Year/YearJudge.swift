@@ -101,12 +101,12 @@ extension Run {
             cluster = try await site.kho("cluster verify --timeout 3m")
             return cluster["mark"] != true
         }
-        let id: String = try await site.kho("node status", YearSite.standby).text("clusterID")
+        let id: String = try await site.kho("node status", YearSite.standby).required("clusterID")
         let restored: Document = try await site.kho(
             "node restore --cluster-id \(id) --backup-key", site.key, site.archive, "--config",
             site.node("n3").configuration)
         let digests: [Set<String>] = try [cluster, restored].map { report in
-            try Set((report["datasets"]?.array ?? []).map { try "\($0.text("dataset")) \($0.text("digest"))" })
+            try Set((report["datasets"]?.array ?? []).map { try "\($0.required("dataset")) \($0.required("digest"))" })
         }
         return [
             .init(

@@ -227,7 +227,7 @@ import KhoClient
 
 extension Document {
     /// A member that a command's report must have.
-    func text(_ name: String) throws -> String {
+    func required(_ name: String) throws -> String {
         guard let text = self[name]?.string else { throw lacking(name) }
         return text
     }
