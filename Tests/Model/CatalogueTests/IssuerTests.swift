@@ -132,7 +132,7 @@ extension World {
         #expect(try world.change(.issuer, late).notes.map(\.reason).first?.contains("2036-12-21") == true)
         #expect(try world.change(.issuer, late).notes.isEmpty)
         let past = World.issuer(["keys": [["until": "1969-12-01", "pem": .string(KeySamples.rsa)]]])
-        #expect(try world.change(.issuer, past).notes.map(\.reason).first?.contains("past") == true)
+        #expect(try world.change(.issuer, past).notes.map(\.reason).first?.contains("has passed") == true)
     }
 
     @Test func nineKeysForOneTokenAreTooMany() throws {
