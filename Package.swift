@@ -37,7 +37,9 @@ let common: [SwiftSetting] =
 /// For modules that parse bytes from a disk or a network: every unsafe expression is marked.
 let strict: [SwiftSetting] = [.strictMemorySafety()]
 /// For code that serves no record, and only waits for nodes and people. It compiles in a third of the time.
-let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration: .release))]
+let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Xfrontend", "-Onone"])]
+/// For tools whose speed no test needs. Tests/build optimizes what has neither setting.
+let unoptimizedInTests: [SwiftSetting] = [.unsafeFlags(["-Xfrontend", "-Onone"], .when(configuration: .debug))]
 
 /// The product, layer by layer from the top. A module imports only modules below it; Tests/TidyTests checks this.
 let product: [Target] = [
@@ -240,7 +242,7 @@ let tools: [Target] = [
         uses: [
             "Records", "Configuration", "Cryptography", "Core", "BenchEngine", "BenchTargets", "BenchLoad",
             "BenchProfile", "BenchReport", "BenchMeasure", "CWorkloads", "Harness", arguments,
-        ]),
+        ], settings: unoptimizedInTests),
     program("Bench/Log", named: "kho-log-bench", uses: ["SegmentLog", "Core", "SimulatedDisk"]),
     program("Bench/Counts", named: "kho-counts", uses: ["Core", "BenchEngine", "CKhoCounters", "Harness"]),
     module(
@@ -254,15 +256,15 @@ let tools: [Target] = [
         uses: [
             "Inference", "Tabular", "LMDB", "AdminClient", "AdminWire", "KhoClient", "Wire", "TLSServer", "Transport",
             "Records", "JSON", "Core", "BenchLoad", "BenchMeasure", "Harness", nio,
-        ]),
+        ], settings: unoptimizedInTests),
     module(
         "Bench/Load", named: "BenchLoad",
         uses: [
             "Wire", "Tokens", "Records", "Configuration", "Cryptography", "Core", "CKhoPlatform", "BenchMeasure",
             "CLoadSockets", nio,
         ]),
-    module("Bench/Profile", named: "BenchProfile", uses: ["Core", "BenchMeasure", "Harness"]),
-    module("Bench/Report", named: "BenchReport", uses: ["Reports", "Core", "BenchMeasure"]),
+    module("Bench/Profile", named: "BenchProfile", uses: ["Core", "BenchMeasure", "Harness"], settings: unoptimized),
+    module("Bench/Report", named: "BenchReport", uses: ["Reports", "Core", "BenchMeasure"], settings: unoptimized),
     module("Bench/Measure", named: "BenchMeasure", uses: [histogram]),
     cModule("Bench/CKhoCounters"),
     cModule("Bench/CWorkloads"),
@@ -271,17 +273,18 @@ let tools: [Target] = [
     // Clusters of real processes under faults, and the checks of what their clients were told.
     program(
         "Cluster/Runner", named: "kho-scenario",
-        uses: ["Console", "KhoClient", "Configuration", "JSON", "Core", "Scenarios", "Harness", arguments]),
+        uses: ["Console", "KhoClient", "Configuration", "JSON", "Core", "Scenarios", "Harness", arguments],
+        settings: unoptimized),
     program("Cluster/CheckTool", named: "kho-check", uses: ["Checks"]),
     module(
         "Cluster/Scenarios",
         uses: [
             "Console", "AdminClient", "AdminWire", "KhoClient", "Records", "Configuration", "JSON", "Core", "BenchLoad",
             "Faults", "Harness",
-        ], exclude: ["Files"]),
-    module("Cluster/Faults", uses: ["Core", "Harness"]),
+        ], exclude: ["Files"], settings: unoptimizedInTests),
+    module("Cluster/Faults", uses: ["Core", "Harness"], settings: unoptimizedInTests),
     module("Cluster/Checks", uses: ["Core"]),
-    module("Cluster/Harness", uses: ["LocalCluster"]),
+    module("Cluster/Harness", uses: ["LocalCluster"], settings: unoptimized),
 
     // The simulator, the exhaustive search and the crash rig.
     program("Tests/Simulator/kho-sim", uses: ["Core", "Simulation"]),
@@ -307,7 +310,8 @@ let tools: [Target] = [
     module(
         "Tests/Support/TestArchive",
         uses: ["Replay", "Archive", "Backup", "Store", "Catalogue", "Records", "Cryptography", "Core"]),
-    module("Tests/Support/TestTLS", uses: ["Wire", "Transport", "Core", "TestSupport", nio, tls]),
+    module(
+        "Tests/Support/TestTLS", uses: ["Wire", "Transport", "Core", "TestSupport", nio, tls], settings: unoptimized),
     module("Tests/Support/TestSupport", uses: ["Core", "CZlib"]),
     module("Tests/Support/TestSeed", uses: ["Core"]),
 ]
@@ -566,7 +570,7 @@ func tests(
 ) -> Target {
     .testTarget(
         name: name ?? folderName(path), dependencies: uses, path: path, exclude: exclude, packageAccess: packageAccess,
-        swiftSettings: common)
+        swiftSettings: common + unoptimized)
 }
 
 func cModule(_ path: String, uses: [Target.Dependency] = [], exclude: [String] = []) -> Target {

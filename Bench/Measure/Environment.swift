@@ -9,7 +9,7 @@ package enum EnvironmentProbe {
     ///   - checkout: the folder of the sources, for their revision.
     package static func look(folder: String, checkout: String?) -> RunEnvironment {
         #if DEBUG
-        let build = "debug", settings = "-Onone"
+        let build = "debug", settings = "assertions on"
         #else
         let build = "release", settings = "-O, whole modules"
         #endif

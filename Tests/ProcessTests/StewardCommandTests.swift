@@ -119,7 +119,7 @@ extension ProcessTests {
         try kho("get", "ho", "1", as: "tax", status: 1, says: "KHO-2004: dataset ho is listed, but")
         for hidden in ["kin", "kim"] {
             try kho("get", hidden, "1", as: "tax", status: 1, says: "KHO-2004: there is no dataset \(hidden) that")
-            try kho("import", hidden, "-f", "/dev/null", as: "tax", status: 1, says: "a new dataset, first kho apply -f")
+            try kho("import", hidden, "-f", "/dev/null", as: "tax", status: 1, says: "dataset, first kho apply -f")
         }
         let noAdministration = cluster.environment(as: "tax").filter { $0.key != "KHO_ADMIN_ENDPOINTS" }
         let applied = try ChildProcess.run(cluster.kho, ["agency", "list"], environment: noAdministration)

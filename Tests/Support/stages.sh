@@ -21,11 +21,12 @@ begin_stages() {
     trap 'kill -- "${lanes[@]/#/-}" 2>/dev/null || true' EXIT
 }
 
-# timed NAME: runs a stage, and notes its time and result.
+# timed NAME: runs a stage, and notes its time, its processor time and its result.
 timed() {
-    local began=$SECONDS result=passed
-    stage "$1" 9>&- || result=FAILED
-    printf '%6d s  %s  %s\n' $((SECONDS - began)) $result "$1" | tee "$logs/$1.result" >&3
+    local TIMEFORMAT='%0R %0U %0S' result=passed real user system
+    { time stage "$1" 9>&- 2>&4 4>&- || result=FAILED; } 4>&2 2>"$logs/$1.time"
+    read -r real user system <"$logs/$1.time"
+    printf '%6d s  %5d s of processor  %s  %s\n' "$real" $((user + system)) $result "$1" | tee "$logs/$1.result" >&3
     [ $result = passed ]
 }
 
