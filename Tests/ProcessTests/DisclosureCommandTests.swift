@@ -89,7 +89,8 @@ extension ProcessTests {
         let mistyped = try cluster.run(["disclosure", "search", "--dataset", "dann", "--consumer", "so/ap"])
         #expect(mistyped.errors.contains(#"dann now; did you mean "dan"?"#) && mistyped.errors.contains("code ap now"))
         #expect(try await succeed("disclosure", "search", "--person", " NO-2 ").contains("read"))
-        #expect(try cluster.run(["disclosure", "search", "--since", "2026-12-01T08:30:00Z"]).status == 64)
+        let pasted = try cluster.run(["disclosure", "search", "--since", "2026-12-01T18:30:00.123Z"])
+        #expect(pasted.errors.contains("--since is read as the moment 2026-12-02T00:00:00+07:00"), "\(pasted.errors)")
         for words in [
             ["search", "--person", "NO-1", "--person", "NO-9"], ["search", "--consumer=so", "--consumer", "x"],
             ["verify", "--files", "a", "--files", "b"], ["report", year, "--by", "owner", "--by", "dataset"],

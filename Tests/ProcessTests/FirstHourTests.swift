@@ -191,6 +191,27 @@ import Testing
         UntranslatedSentences(in: user.home.path).check()
     }
 
+    @Test func anInterruptedStartInTheBackgroundFails() async throws {
+        let user = try StartedFolder()
+        let start = try user.launch("--background")
+        try await until("the start has begun") { Files.exists(user.path + "/start.lock") }
+        start.signal(SIGINT)
+        #expect(start.wait(atMostMilliseconds: 30_000) == 75)
+        #expect(user.said.contains("the start was interrupted"), "\(user.said)")
+        UntranslatedSentences(in: user.home.path).check()
+    }
+
+    @Test func aCommandForAStoppedFolderNamesTheOneThatRuns() throws {
+        let user = try StartedFolder(), first: String = user.path
+        try user.expect(user.start())
+        try user.expect(user.run("stop", first))
+        user.path = user.home.path + "/second"
+        expect(try user.start(), 0, "kho context use admin-2")
+        expect(try user.run("scan", "shops", "--timeout", "1s"), 69, "try: kho context use admin-2 for ")
+        try user.expect(user.run("context", "use", "admin-2"))
+        try user.expect(user.run("scan", "shops"))
+    }
+
     @Test func aStartWithoutItsMajoritySaysWhomItAwaits() async throws {
         let user = try StartedFolder(), port = StartedFolder.freePorts()
         try user.expect(user.start())

@@ -74,12 +74,13 @@ final class StartedFolder {
         return try ChildProcess.run("/bin/sh", ["-c", "cd \"$0\" && exec \"$@\""] + words, environment: environment)
     }
 
-    /// Begins `kho start` in the foreground. What it says is in `said`.
-    func launch() throws -> ChildProcess {
+    /// Begins `kho start` without waiting for it. What it says is in `said`.
+    func launch(_ options: String...) throws -> ChildProcess {
         let log = home.path + "/said"
         unlink(log)
         let process = try ChildProcess(
-            programs + "/kho", ["start", path, "--port", "\(port)"], environment: environment, output: log, errors: log)
+            programs + "/kho", ["start", path, "--port", "\(port)"] + options, environment: environment, output: log,
+            errors: log)
         processes.append(process)
         return process
     }

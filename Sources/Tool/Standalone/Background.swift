@@ -1,6 +1,7 @@
 import Console
 import Core
 import Glibc
+import KhoClient
 import LocalCluster
 
 /// `kho start --background`: a second `kho start` in a session of its own writes to the caller's terminal until it is
@@ -28,7 +29,13 @@ package enum Background {
             passedOn += 1
         }
         var status: UInt8 = 0
-        return read(ends.read, &status, 1) == 1 ? Int32(status) : child.wait()
+        if read(ends.read, &status, 1) == 1 { return Int32(status) }
+        // The second process has reported its own errors, but takes a requested stop for a success.
+        let ending = child.wait()
+        guard ending == 0 else { return ending }
+        throw CommandError(
+            ErrorCode.unavailable.rawValue, "the start was interrupted, and nothing runs",
+            remedy: "the same command again", status: .tryAgain)
     }
 
     /// In the second process: whether the caller has been killed while it waited.

@@ -85,6 +85,7 @@ struct StartContexts {
         }
         guard isNew, !suffix.isEmpty else { return }
         StandardStreams.note("the usual names of contexts are taken, so this cluster's are \(admin) and \(owner)")
+        if current != admin { StandardStreams.note("to leave out --context in commands: kho context use \(admin)") }
     }
 
     /// More endings of names than the file can have in use.

@@ -1,3 +1,4 @@
+import ClusterAdmin
 import Console
 import Core
 import Glibc
@@ -10,7 +11,7 @@ import NodeFiles
 /// children inherit, so that the next start can wait until those of a killed one are gone.
 struct StartLock {
     static let names = [owner, children]
-    private static let owner = "start.lock", children = "processes.lock"
+    private static let owner = "start.lock", children = ServiceAdvice.processesLock
     /// A killed process ends when its disk has answered.
     private static let childrenSecondsMax = 30
 
@@ -25,8 +26,8 @@ struct StartLock {
                 throw .file(FileError(operation: "lock", path: folder.file(Self.owner), code: errno))
             }
             throw CommandError(
-                NodeError.inUse(path: folder.path).number, "another start runs in \(folder.path) already",
-                remedy: folder.command("stop"), status: .tryAgain)
+                NodeError.inUse(path: folder.path).number, "Kho is already running in \(folder.path)",
+                remedy: "use it as it is, or \(folder.command("stop"))", status: .tryAgain)
         }
         inherited = try Self.open(folder.file(Self.children))
         let end = ContinuousClock.now + .seconds(Self.childrenSecondsMax)

@@ -7,7 +7,7 @@ import Reports
 
 /// Tells an owner on the standard error what an approval grants, and words its `ApprovalWarning`s.
 ///
-/// It asks the nodes for what the approval's answer lacks. Older nodes cannot tell, and then it warns of less.
+/// It asks the nodes for what the approval's answer lacks. If they cannot tell, it says so and warns of less.
 package struct ApprovalNotes {
     /// A step of a count takes some 250 ms, so a dry run looks for a record as long as the stewards' pages do.
     private static let countStepsMax: Int = 12
@@ -45,9 +45,12 @@ package struct ApprovalNotes {
             StandardStreams.warn("the rights could not be read; kho agreement show \(code)")
         }
         // Only a preview has the consumer's other rights. That of a repeated approval shows what now holds.
-        if let again = try? await StewardPort(access).use(.approve, ["code": .string(code)], isDryRun: true) {
+        do throws(CommandError) {
+            let again = try await StewardPort(access).use(.approve, ["code": .string(code)], isDryRun: true)
             let members = (again.members ?? []).filter { answer != nil || $0.name != "selfOpening" }
             return await warn(of: ApprovalPreview(.object(members)), asked: asked)
+        } catch {
+            StandardStreams.warn("the consumer's other rights could not be checked: \(error.headline)")
         }
         if stored == nil { stored = await agreement()?.document }
         if let stored { await warn(of: ApprovalPreview(["agreement": stored])) }

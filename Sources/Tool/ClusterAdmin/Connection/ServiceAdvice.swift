@@ -1,5 +1,6 @@
 import Console
 import Core
+import Glibc
 import Localization
 import Synchronization
 
@@ -7,6 +8,8 @@ import Synchronization
 package struct ServiceAdvice: Sendable {
     /// The file by which a folder of `kho start` is known.
     package static let stageFile: String = "start.stage"
+    /// The file that the processes of a `kho start` keep locked.
+    package static let processesLock: String = "processes.lock"
 
     /// The path of the authority's certificate that this process uses. A command talks to one cluster.
     private static let authority = Mutex<String?>(nil)
@@ -30,7 +33,27 @@ package struct ServiceAdvice: Sendable {
         guard let folder else {
             return "kho context show for the addresses in use, and systemctl status khod on the nodes"
         }
+        let contexts: ContextFile? = try? ContextFile.load(Settings.requiredContextFile())
+        if !Self.isRunning(folder), let (name, other) = Self.runningStart(among: contexts?.contexts ?? []) {
+            return "kho context use \(name) for \(shell: other), which runs; or kho start \(shell: folder) --background"
+        }
         return "kho start \(shell: folder) --background; if it runs already, kho context show for the addresses in use"
+    }
+
+    /// The administrator's context of a folder that runs, and that folder.
+    private static func runningStart(among contexts: [ContextFile.Context]) -> (context: String, folder: String)? {
+        for context in contexts where context.reach.certificate?.hasSuffix("/certificates/admin.crt") == true {
+            guard let folder = ServiceAdvice(authority: context.reach.ca).folder, isRunning(folder) else { continue }
+            return (context.name, folder)
+        }
+        return nil
+    }
+
+    private static func isRunning(_ folder: String) -> Bool {
+        let descriptor = open("\(folder)/\(processesLock)", O_RDONLY | O_CLOEXEC)
+        guard descriptor >= 0 else { return false }
+        defer { FileLock.release(descriptor) }
+        return !FileLock.lockUnlessTaken(descriptor)
     }
 
     /// What to do with nodes that nothing would start again.

@@ -105,7 +105,8 @@ struct ReferenceOption: ParsableArguments {
     @Option(
         help: ArgumentHelp(
             """
-            For administrators: the number of the owner's letter. A new one is needed to change what a steward decided.
+            For administrators: the number of the owner's letter. A new one is needed to change a steward's decision, \
+            or an approval that has narrowed the agreement.
             """,
             valueName: "number"))
     var reference: String?

@@ -80,12 +80,14 @@ extension CertCommand {
         }
 
         private func save(_ context: ContextFile.Context) throws(CommandError) {
+            var isNew = true
             let file = try ContextFile.update(Settings.requiredContextFile()) { file throws(CommandError) in
+                isNew = file[context.name] == nil
                 file.contexts.removeAll { $0.name == context.name }
                 file.contexts.append(context)
                 if file.current == nil { file.current = context.name }
             }
-            StandardStreams.tell("context \(context.name) added in \(file.path)")
+            StandardStreams.tell("context \(context.name) \(words: isNew ? "added" : "changed") in \(file.path)")
             guard context.reach.endpoints == nil, context.reach.adminEndpoints == nil else { return }
             let option: String = role == .administrator ? "--admin-endpoints HOST:7402" : "--endpoints HOST:7400"
             let command: String = "kho context add \(context.name) \(option)"

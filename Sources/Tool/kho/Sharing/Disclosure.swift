@@ -158,12 +158,8 @@ struct DisclosureCommand: ParsableCommand {
         }
     }
 
-    /// Takes a day as `kho audit` does, and says how it was read.
+    /// Takes a day or a moment as `kho audit` does. The log is searched by whole days, so it says how it was read.
     private static func day(_ text: String?, of option: String) throws(CommandError) -> String? {
-        guard text?.contains(":") != true else {
-            throw .usage(
-                "\(option) takes a day such as 2026-12-01, without a time", remedy: "kho disclosure search --help")
-        }
         guard let time = try TimeOption.moment(text, of: option, isEnd: false) else { return nil }
         let date = CalendarDate(day: LocalDay(at: time).rawValue)
         TimeOption.day(date).tell(as: option, isEnd: option == "--until")
