@@ -38,7 +38,8 @@ let common: [SwiftSetting] =
 let strict: [SwiftSetting] = [.strictMemorySafety()]
 /// For code that serves no record, and only waits for nodes and people. It compiles in a third of the time.
 let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Xfrontend", "-Onone"])]
-/// For tools whose speed no test needs. Tests/build optimizes what has neither setting.
+/// For code whose speed saves the tests less time than it costs the compiler.
+/// Tests/build optimizes what has neither setting.
 let unoptimizedInTests: [SwiftSetting] = [.unsafeFlags(["-Xfrontend", "-Onone"], .when(configuration: .debug))]
 
 /// The product, layer by layer from the top. A module imports only modules below it; Tests/TidyTests checks this.
@@ -78,7 +79,7 @@ let product: [Target] = [
             "Transfer", "Recovery", "ClusterAdmin", "Console", "Imports", "Inference", "Localization", "Tabular",
             "Replay",
             "Archive", "Store", "AdminWire", "KhoClient", "Wire", "Access", "Catalogue", "Records", "Core",
-        ]),
+        ], settings: unoptimizedInTests),
     module(
         "Sources/Tool/Transfer",
         uses: [
@@ -109,7 +110,7 @@ let product: [Target] = [
         uses: [
             "Inference", "Reports", "Localization", "Tabular", "Wire", "Catalogue", "Records", "Configuration", "JSON",
             "Core", yams,
-        ]),
+        ], settings: unoptimizedInTests),
     module("Sources/Tool/DemoData", uses: ["Core", "Resources"]),
 
     // HTTP: the gateway.
@@ -126,13 +127,16 @@ let product: [Target] = [
             "OpenAPI", "Imports", "Inference", "Reports", "Localization", "Tabular", "AdminWire", "KhoClient", "Wire",
             "ServerSockets", "Transport", "Records", "Volumes", "Configuration", "Prometheus", "JSON", "Core", http1,
             log, nio, tls,
-        ]),
+        ], settings: unoptimizedInTests),
 
     // Formats: files, reports and languages.
     module("Sources/Formats/OpenAPI", uses: ["Tabular", "Records", "Core"], settings: unoptimized),
-    module("Sources/Formats/Imports", uses: ["Inference", "Tabular", "KhoClient", "Core"]),
+    module(
+        "Sources/Formats/Imports", uses: ["Inference", "Tabular", "KhoClient", "Core"], settings: unoptimizedInTests),
     module("Sources/Formats/Inference", uses: ["Tabular", "Catalogue", "Records", "JSON", "Core"]),
-    module("Sources/Formats/Reports", uses: ["Localization", "Tabular", "AdminWire", "Records", "Core"]),
+    module(
+        "Sources/Formats/Reports", uses: ["Localization", "Tabular", "AdminWire", "Records", "Core"],
+        settings: unoptimizedInTests),
     module("Sources/Formats/Localization", uses: ["Core", "Resources"]),
     module("Sources/Formats/Tabular", uses: ["Wire", "Records", "Compression", "JSON", "Core", "CExpat"]),
 
@@ -145,7 +149,7 @@ let product: [Target] = [
             "Raft", "Archive", "Backup", "Disclosures", "SegmentLog", "Store", "AdminWire", "Wire", "ServerSockets",
             "Transport", "Tokens", "Catalogue", "Records", "Volumes", "Configuration", "Prometheus", "Threads", "Core",
             "CKhoPlatform", http1, log, nio,
-        ]),
+        ], settings: unoptimizedInTests),
     module(
         "Sources/Server/AdminService",
         uses: [
@@ -159,19 +163,19 @@ let product: [Target] = [
             "Peers", "Admission", "Replay", "Replica", "Archive", "Backup", "Disclosures", "SegmentLog", "Store",
             "AdminWire", "Wire", "Transport", "Access", "Catalogue", "Records", "Volumes", "Configuration",
             "Cryptography", "Compression", "JSON", "Core", "CKhoPlatform", log, nio,
-        ]),
+        ], settings: unoptimizedInTests),
     module(
         "Sources/Server/QueryService",
         uses: [
             "Stewardship", "Gate", "Reads", "Replica", "Disclosures", "Store", "Wire", "TLSServer", "ServerSockets",
             "Transport", "Tokens", "Access", "Catalogue", "Records", "Cryptography", "Core", nio,
-        ]),
+        ], settings: unoptimizedInTests),
     module(
         "Sources/Server/Stewardship",
         uses: [
             "Replica", "Disclosures", "Store", "AdminWire", "Wire", "Access", "Catalogue", "Records", "Cryptography",
             "Core",
-        ]),
+        ], settings: unoptimizedInTests),
     module(
         "Sources/Server/Gate",
         uses: [
