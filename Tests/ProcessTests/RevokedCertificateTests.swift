@@ -84,9 +84,12 @@ extension ProcessTests {
         let admin = try cluster.run(["member", "list"], as: "lost-admin")
         #expect(admin.status == 77 && admin.errors.contains("was revoked"), "\(admin.errors)")
         #expect(admin.errors.contains("copy the newer certificate"), "the client knows this port's words too")
-        try cluster.command(["cert", "renew", "n2", "--dir", folder])
-        let early = try cluster.run(["cert", "revoke", "--older-than", "\(folder)/n2.crt"])
+        // Under another name, since the node may reload its own files at any moment.
+        try copy("n2", "new-n2")
+        try cluster.command(["cert", "renew", "new-n2", "--dir", folder])
+        let early = try cluster.run(["cert", "revoke", "--older-than", "\(folder)/new-n2.crt"])
         #expect(early.status == 64 && early.errors.contains("still uses an older certificate"), "\(early.errors)")
+        try copy("new-n2", "n2")
         _ = try await small.succeed(["cert", "revoke", "--older-than", "\(folder)/n2.crt"])
         // The node goes on with its new one, and a process with the old one is refused by the others.
         _ = try await small.succeed(["cluster", "verify", "--quick", "--timeout", "20s"])
