@@ -98,6 +98,22 @@ package struct Formation {
         return (answer.node, false)
     }
 
+    /// Waits until these query nodes are up to date, so that the next command is served. A large state takes longer
+    /// to copy than this waits, and a warning names each node that is not ready.
+    package func waitUntilServing(_ nodes: [IdentifiedNode]) async {
+        let end = administration.end(after: Self.servingPatience)
+        var waiting = nodes.filter { $0.role == "query" }
+        while !waiting.isEmpty {
+            let answers = await administration.askAll(waiting.map(\.endpoint), .nodeStatus)
+            waiting = zip(waiting, answers).filter { (try? $0.1.get())?.replica?.stalenessMilliseconds == nil }.map(\.0)
+            guard !waiting.isEmpty, ContinuousClock.now < end else { break }
+            try? await Task.sleep(for: .milliseconds(50))
+        }
+        for node in waiting {
+            StandardStreams.warn("\(node.name) serves no client until it has caught up; see kho cluster status")
+        }
+    }
+
     /// The node's number if it is a voter already. Throws if it cannot be added as it is.
     ///
     /// - Parameter known: the member of the node's name.
@@ -140,6 +156,8 @@ package struct Formation {
 
     /// How long a node may take to make its files.
     private static let formingPatience = Duration.seconds(60)
+    /// How long a command waits for a new query node: several times what a small state takes to copy.
+    private static let servingPatience: Duration = .seconds(5)
 
     private func give(_ node: IdentifiedNode, _ number: Int64, _ clusterID: String, _ members: [FormRequest.Member]) async throws(CommandError) {
         _ = try await administration.only(node.endpoint).call(

@@ -56,6 +56,7 @@ struct InitCommand: AsyncParsableCommand {
             formation.tell("\(learner.name)  \(learner.endpoint)  query node, version \(learner.version)")
             _ = try await Formation(forming).add(learner: learner)
         }
+        await Formation(forming).waitUntilServing(learners)
         output.print(Report(
             schema: "kho.init/1",
             body: [

@@ -35,6 +35,7 @@ struct MemberCommand: ParsableCommand {
             let formation = Formation(try cluster.administration())
             let node = try await formation.identify(endpoint)
             let (number, isVoter) = try await formation.add(learner: node, areRightsReviewed: rightsReviewed)
+            await formation.waitUntilServing([node])
             output.print(Report(
                 schema: "kho.member.add/1",
                 body: [
