@@ -65,7 +65,8 @@ let product: [Target] = [
         "Sources/Tool/Standalone",
         uses: [
             "ClusterAdmin", "Authority", "LocalCluster", "Console", "Localization", "Tabular", "NodeFiles", "Archive",
-            "Backup", "Store", "AdminWire", "KhoClient", "Tokens", "Records", "Configuration", "Cryptography", "Core",
+            "Backup", "Store", "AdminWire", "KhoClient", "Tokens", "Catalogue", "Records", "Configuration",
+            "Cryptography", "Core",
         ], settings: unoptimized),
     module(
         "Sources/Tool/Inquiries",

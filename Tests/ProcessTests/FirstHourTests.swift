@@ -94,6 +94,12 @@ import Testing
             defer { UntranslatedSentences(in: user.home.path).check() }
             return try user.expect(ChildProcess.run("/usr/bin/env", words, environment: user.environment))
         }
+        let own: String = user.home.path + "/own.yaml"
+        let field: String = "{name: name, kind: string, sensitivity: public}"
+        try Files.write("{kind: dataset, code: shops, fields: [\(field)]}", to: own)
+        expect(try user.run("apply", "-f", own), 0, "shares shops with other-agency", "revoke shops-for-reader")
+        #expect(try !user.expect(user.run("apply", "-f", user.path + "/shops.yaml")).errors.contains("shares shops"))
+
         _ = try shell(commands.prefix(2))
         expect(try user.run("put", "books", "1", "name=N", "owner=Chi"), 0, "using context owner")
         #expect(try user.expect(user.run("scan", "books", "-o", "csv", "--context", "reader")).output.contains("N,"))
@@ -113,6 +119,10 @@ import Testing
         let taken = try ChildProcess.run(programs + "/kho", ["cert", "client"] + words, environment: user.environment)
         expect(taken, 64, "already exists")
         #expect(!Files.exists(user.path + "/certificates/a-s.crt"))
+        let other: String = "kho cert client --role consumer --agency a --system s --save-context portal --force"
+        expect(try shell([other]), 0, "context portal changed")
+        let replaced = try ContextFile.load(user.home.path + "/.config/kho/contexts.toml")
+        #expect(replaced["portal"]?.reach.certificate?.hasSuffix("/certificates/a-s.crt") == true)
 
         _ = try shell(["kho agreement revoke books-for-reader"] + commands.dropFirst(3))
         try user.expect(user.run("stop", user.path))

@@ -1,4 +1,5 @@
 import AdminWire
+import Catalogue
 import ClusterAdmin
 import Console
 import Core
@@ -8,13 +9,14 @@ import Localization
 /// The example of a new folder: an empty dataset, and a second agency that reads it without its personal field.
 ///
 /// Only the first start registers it. A folder of an earlier release lacks its certificate, and never gets it.
-struct ExampleSharing: Sendable {
+package struct ExampleSharing: Sendable {
     static let dataset: String = "shops"
     static let agency: String = "other-agency"
     /// The code of that agency's principal, and the usual name of its context.
     static let system: String = "reader"
     /// The name of its certificate, as `kho cert client` would choose it.
     static let certificate: String = "\(agency)-\(system)"
+    static let agreement: String = "\(dataset)-for-\(system)"
     static let fileName: String = dataset + ".yaml"
 
     /// What is left of the example in the catalogue.
@@ -36,7 +38,7 @@ struct ExampleSharing: Sendable {
         func comment(_ lines: Message...) -> String {
             lines.map { "# " + Localization.current.text($0) }.joined(separator: "\n")
         }
-        let (copy, agreement): (String, String) = ("books.yaml", "\(dataset)-for-\(system)")
+        let copy: String = "books.yaml"
         return """
             \(comment(
                 "The example of kho start. After an edit, kho apply -f enters this file in the catalogue.",
@@ -130,6 +132,20 @@ struct ExampleSharing: Sendable {
         guard let owner = try? KhoClient(endpoints: [layout.client?.description ?? ""], tls: tls) else { return false }
         defer { owner.close() }
         return (try? await owner.dataset(Self.dataset).count()) == 0
+    }
+
+    /// Warns if these changes define a dataset with the example's code, which the example's agreement then shares.
+    package static func warnOfAgreement(keptBy changes: [ObjectChange], _ administration: Administration) async {
+        guard changes.contains(where: { $0.kind == .dataset && $0.code == dataset && $0.document["fields"] != nil }),
+            !changes.contains(where: { $0.kind == .agreement && $0.code == agreement }),
+            let all = try? await administration.call(.catalogueList, ListRequest(kind: "agreement"))
+        else { return }
+        let example: Document = [
+            "code": .string(agreement), "dataset": .string(dataset), "purpose": "Example", "state": "approved",
+        ]
+        guard all.contains(where: { has($0, example) }) else { return }
+        let command: String = "kho agreement revoke \(agreement)"
+        StandardStreams.warn("the example of kho start shares \(dataset) with \(agency); \(command) ends that")
     }
 
     private static func objects() throws(CommandError) -> [ObjectChange] {

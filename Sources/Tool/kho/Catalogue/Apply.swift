@@ -4,6 +4,7 @@ import ClusterAdmin
 import Console
 import KhoClient
 import Localization
+import Standalone
 
 /// `kho apply`
 struct ApplyCommand: AsyncParsableCommand {
@@ -63,6 +64,7 @@ struct ApplyOptions: ParsableArguments {
         outcome.tellWidened(by: changes)
         outcome.tellBuilds()
         if let failure = outcome.failure { throw failure }
+        await ExampleSharing.warnOfAgreement(keptBy: changes, administration)
     }
 
     /// Is refused where applying would be. Only the files' syntax is checked where no cluster is configured, as in the
