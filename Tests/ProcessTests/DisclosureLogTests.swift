@@ -49,6 +49,8 @@ extension ProcessTests {
             try Files.write("", to: folder)
         }
         try restart(storage)
+        // The query node alone answers health, but without the voter an upgrade ends for lack of a quorum.
+        try await small.succeed(["node", "status", storage.adminAddress])
 
         try await health(says: "n2 cannot write its disclosure log")
         let refused = try cluster.run(["cluster", "upgrade", "--yes"])
