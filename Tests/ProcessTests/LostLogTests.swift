@@ -52,7 +52,11 @@ extension ProcessTests {
 
         // The log's disk is lost, and a copy of the open file is put back.
         try shell("mkdir copy; cp $(ls disclosures/*.jsonl | tail -n 1) copy")
+        // The node notes the log's new end after its answer, and only that note reveals the loss.
+        let endFile = query.dataFolder + "/disclosure-end"
+        let copiedEnd = try Files.bytes(endFile)
         try await read()
+        try await wait(for: "the note of the log's end", seconds: 40) { try Files.bytes(endFile) != copiedEnd }
         cluster.kill(query.name)
         try shell("cp copy/* disclosures")
         try cluster.start(query.name)
