@@ -37,6 +37,8 @@ extension ProcessTests {
 
         func end(_ what: Comment) async {
             for client in clients {
+                // A command can end sooner than ten writes do. The expectation below reports a wait in vain.
+                try? await wait(for: "calls", seconds: 40) { client.calls > 10 }
                 let seen = await client.end()
                 #expect(seen.failures.isEmpty && seen.calls > 10, what)
                 print("\(what): \(seen.calls) calls, the slowest took \(Int(seen.slowestMilliseconds)) ms")

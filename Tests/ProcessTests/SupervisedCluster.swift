@@ -4,6 +4,7 @@ import DemoData
 import Glibc
 import Harness
 import KhoClient
+import Synchronization
 import TestSupport
 
 @testable import Demo
@@ -113,10 +114,20 @@ final class SteadyClient: Sendable {
         var slowestMilliseconds = 0.0
     }
 
+    private final class CallCount: Sendable {
+        let value: Atomic<Int> = .init(0)
+    }
+
     private let task: Task<Seen, Never>
+    private let ended: CallCount
+
+    /// The number of calls that have ended so far.
+    var calls: Int { ended.value.load(ordering: .relaxed) }
 
     /// - Parameter call: is given the number of calls before it.
     init(_ call: @escaping @Sendable (Int) async throws -> Void) {
+        let ended = CallCount()
+        self.ended = ended
         task = Task {
             var seen = Seen()
             while !Task.isCancelled {
@@ -126,6 +137,7 @@ final class SteadyClient: Sendable {
                     seen.failures.append("call \(seen.calls): \(error)")
                 }
                 seen.calls += 1
+                ended.value.store(seen.calls, ordering: .relaxed)
                 seen.slowestMilliseconds = max(seen.slowestMilliseconds, MonotonicTime.now().milliseconds(since: begin))
             }
             return seen
