@@ -63,8 +63,12 @@ extension ProcessTests {
             let handle = try await client.greet()
             for number in 0..<Self.warmUp { try await ask(client, handle, units, number) }
             let strace = try ChildProcess("/usr/bin/strace", ["-f", "-yy", "-qq", "-o", path, "-p", "\(pid)"], errors: path + ".errors")
+            // It attaches to one thread after the other, the main thread first.
             try await wait(for: "strace to begin", seconds: 20) {
-                (try? Files.text("/proc/\(pid)/status"))?.contains("TracerPid:\t\(strace.pid)") == true
+                Files.names(in: "/proc/\(pid)/task").allSatisfy { thread in
+                    let status = try? Files.text("/proc/\(pid)/task/\(thread)/status")
+                    return status?.contains("TracerPid:\t\(strace.pid)") == true
+                }
             }
             for number in Self.warmUp..<Self.warmUp + Self.batches { try await ask(client, handle, units, number) }
             strace.signal(SIGINT)
