@@ -34,6 +34,10 @@ extension ProcessTests {
             "\(#filePath)".replacing("Tests/ProcessTests/MetricsTests.swift", with: "Cluster/Monitoring/rules.yml"))
         for node in world.cluster.nodes.map(\.name) {
             try await wait(for: "\(node) to be ready", seconds: 30) { try world.probe(node, "/readyz").status == 200 }
+            // The node's monitor counts leaders once a second.
+            try await wait(for: "\(node) to count its leader", seconds: 30) {
+                try world.metrics(of: node)["kho_leader_changes_total"] ?? 0 > 0
+            }
             #expect(try world.probe(node, "/livez").status == 200)
             let metrics = try world.metrics(of: node)
             #expect(metrics.series <= 300)

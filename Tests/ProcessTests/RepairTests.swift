@@ -148,11 +148,12 @@ extension ProcessTests {
         let node = try #require(world.cluster.node(leader))
         // A storage node applies what nobody waits for a moment later, and while it does so the page may be written again elsewhere.
         try await wait(for: "the last record in \(leader)'s state", seconds: 40) { try isInState("\(mark)-9-\(mark)", of: node) }
+        let rebuilt = audit(node, "rebuilt")
         #expect(try rot("\(mark)-3-\(mark)", at: node) > 0)
         let verify = try await world.run(["cluster", "verify", "--timeout", "30s"], seconds: 60)
         #expect(verify.status == 2 && verify.errors.contains(leader), "\(verify.errors)")
-        try await wait(for: "\(leader) to be rebuilt", seconds: 60) { await self.isServing(leader, world) }
-        #expect(audit(node, "rebuilt") > 0)
+        try await wait(for: "\(leader) to be rebuilt", seconds: 60) { self.audit(node, "rebuilt") > rebuilt }
+        try await wait(for: "\(leader) to serve", seconds: 20) { await self.isServing(leader, world) }
         _ = try await world.succeed(["cluster", "verify", "--timeout", "30s"], within: 60)
         try await write(1, mark + "after", client, dataset, owner)
     }
