@@ -74,8 +74,10 @@ extension ProcessTests {
         let file = world.folder + "/households.csv"
         let count = 4_000
         try Files.write(BusinessHouseholds(count: count).csv(), to: file)
-        let arguments = ["import", code, "-f", file, "--batch", "20", "--concurrency", "2", "-o", "json"]
-        let first = try world.begin(arguments, as: DemoCatalogue.publisher.identity, name: "killed")
+        let command = ["import", code, "-f", file, "--concurrency", "2", "-o", "json"]
+        let arguments = command + ["--batch", "20"]
+        // One record a batch, so that the import lasts for seconds after it has saved its state.
+        let first = try world.begin(command + ["--batch", "1"], as: DemoCatalogue.publisher.identity, name: "killed")
         try await wait(for: "the state of the import", seconds: 20) { Files.exists(file + ".kho-import") || !first.isRunning }
         first.process.destroy()
         try #require(Files.exists(file + ".kho-import"), "the import was over before it was killed")
