@@ -52,7 +52,9 @@ import Testing
 
     /// What a node that runs says, as it is in its own state.
     func indexes(on node: String) async -> [IndexStatistics] {
-        let answer = await world.ask("index.list").first { $0.node == node }?.answer
+        guard let node = world.cluster.node(node), let client = try? world.admin(node) else { return [] }
+        defer { client.close() }
+        let answer = try? await client.call("index.list")
         return ((try? [IndexStatistics](document: answer ?? [])) ?? []).filter { $0.dataset == code }
     }
 
