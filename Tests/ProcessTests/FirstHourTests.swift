@@ -95,8 +95,8 @@ import Testing
             return try user.expect(ChildProcess.run("/usr/bin/env", words, environment: user.environment))
         }
         let own: String = user.home.path + "/own.yaml"
-        let field: String = "{name: name, kind: string, sensitivity: public}"
-        try Files.write("{kind: dataset, code: shops, fields: [\(field)]}", to: own)
+        let fields: String = "[{name: name}, {name: commune}, {name: owner}]"
+        try Files.write("{kind: dataset, code: shops, fields: \(fields)}", to: own)
         expect(try user.run("apply", "-f", own), 0, "shares shops with other-agency", "revoke shops-for-reader")
         #expect(try !user.expect(user.run("apply", "-f", user.path + "/shops.yaml")).errors.contains("shares shops"))
 
