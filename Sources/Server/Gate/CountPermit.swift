@@ -8,6 +8,30 @@ package struct CountPermit {
     fileprivate let request: GatedRead.RequestID
     fileprivate let paging: Paging
     fileprivate var receipt: Receipt
+    /// Nil if the count needs no line.
+    fileprivate var logged: LoggedCount?
+
+    /// Whether the count is logged. A total of 1 is then sent only after `noteFirst`.
+    package var isLogged: Bool { logged != nil }
+
+    /// Takes the first record of a tally, which the log names if no other follows.
+    package func noteFirst(_ record: borrowing MaskedRecord, key: RawSpan) {
+        let text: String = key.withUnsafeBytes { String(decoding: $0, as: UTF8.self) }
+        let person: String? = QuerySubject.person(of: record)
+        logged?.first = (text, person)
+    }
+}
+
+/// What a logged count keeps over its steps.
+private final class LoggedCount {
+    /// The read of the step at hand.
+    var read: LoggedRead
+    /// Whom its `asked` line names, whatever the records are.
+    var subject: QuerySubject?
+    /// The first record of its tally.
+    var first: (key: String, person: String?)?
+
+    init(_ read: LoggedRead) { self.read = read }
 }
 
 extension GatedRead {
@@ -29,26 +53,42 @@ extension GatedRead {
                     detail: "a count that selects by personal data groups only by a bool or a code list"
                 ))
         }
-        if permit.receipt.id == 0, let read = try admit(.count, plan, asked: query.fields, view) {
-            try logQuery(permit.paging, query, in: read, view)
+        // Any step may end with a line. A refusal that only a total of 1 met would tell that total.
+        guard let read = try admit(.count, plan, asked: query.fields, id: permit.receipt.id, view) else {
+            return permit
+        }
+        let logged: LoggedCount = earlier?.logged ?? LoggedCount(read)
+        logged.read = read
+        permit.logged = logged
+        if permit.receipt.id == 0 {
+            logged.subject = try logQuery(permit.paging, query, in: read, view)
             permit.receipt = gate.receipt(of: read)
         }
         return permit
     }
 
-    /// Sends COUNTED. `next` is sealed as its token; nil means that the count is complete. Throws if the
-    /// field has too many values.
+    /// Sends COUNTED, and logs the record of a logged total of 1. Throws if the field has too many values.
+    ///
+    /// - Parameters:
+    ///   - permit: of this step.
+    ///   - next: sealed as its token; nil means that the count is complete.
     package func send(
         _ tally: Tally, permit: CountPermit, next: ReadView.Start?, info: ReplyInfo, through plan: AccessPlan,
         _ view: borrowing ReadView
     ) throws(ReadRefusal) {
         guard permit.request == request else { throw .error(WireError(.internal)) }
         if tally.hasTooManyValues { throw .error(.tooManyValues) }
+        var receipt: Receipt = permit.receipt
+        if let logged = permit.logged, tally.records == 1 {
+            guard let first = logged.first else { throw .error(WireError(.internal)) }
+            gate.batch.logMatch(key: first.key, person: first.person, after: logged.subject, in: logged.read)
+            receipt = gate.receipt(of: logged.read, after: receipt)
+        }
         var token: [UInt8] = []
         if let next { token = permit.paging.token(for: next, plan, view) }
         let groups: [Counted.Group] = tally.groups.map { Counted.Group(value: $0.value, records: $0.records) }
         let start: Int = outbox.frames.beginFrame(.counted, stream: stream)
         Counted(info: info, records: tally.records, token: token, groups: groups).encode(into: &outbox.frames)
-        try endFrame(at: start, permit.receipt)
+        try endFrame(at: start, receipt)
     }
 }

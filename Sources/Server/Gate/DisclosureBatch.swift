@@ -107,6 +107,7 @@ final class DisclosureBatch {
         guard chargeWholePlan(read, about: fields, andKeys: isAboutKeys) else { return false }
         let line: Line = addLine(head(.asked, fields: fields, of: read), of: read)
         (read.id, read.hasLines) = (line.id, true)
+        read.queryLine = line.number
         func add(_ name: String, _ text: String) { if !text.isEmpty { lines.addCriterion(name, text) } }
         if selection.hasKeys {
             add("prefix", String(decoding: selection.prefix, as: UTF8.self))
@@ -120,6 +121,30 @@ final class DisclosureBatch {
             lines.add(keys: TextList(subject.keys), persons: TextList(persons), to: line.number)
         }
         return true
+    }
+
+    /// Names the only record that a count has matched: in its `asked` line, or in a second one if that was made in an
+    /// earlier step. It charges nothing.
+    ///
+    /// - Parameter subject: whom the `asked` line names already.
+    func logMatch(key: String, person: String?, after subject: QuerySubject?, in read: LoggedRead) {
+        if let subject, let index = subject.keys.firstIndex(of: key), subject.persons[index] == person { return }
+        var before: [String?] = []
+        let line: Int
+        if let open = read.queryLine {
+            line = open
+            before = subject?.persons ?? []
+        } else {
+            rights.removeAll(keepingCapacity: true)
+            rights += read.logged.rights(for: read.action)
+            let fields: FieldMask = read.asked.intersection(read.personal.fields)
+            line = addLine(head(.matched, fields: fields, of: read), of: read).number
+            read.hasLines = true
+        }
+        // A line has a person or a null for each key, or no persons at all.
+        var persons: [String?] = [person]
+        if before.allSatisfy({ $0 == nil }) { persons = person == nil ? [] : before + persons }
+        lines.add(keys: TextList([key]), persons: TextList(persons), to: line)
     }
 
     /// A writer is told that a value is taken. The line counts against its agreements, but no limit refuses it: that

@@ -49,9 +49,11 @@ package struct GatedRead {
         } catch { throw .store(error) }
     }
 
-    /// Adds the `asked` line of a request that selects, orders or groups by personal data.
-    func logQuery(_ paging: Paging, _ query: Query, in read: LoggedRead, _ view: borrowing ReadView) throws(ReadRefusal)
-    {
+    /// Adds the `asked` line of a request that selects, orders or groups by personal data. Returns whom it names.
+    @discardableResult
+    func logQuery(
+        _ paging: Paging, _ query: Query, in read: LoggedRead, _ view: borrowing ReadView
+    ) throws(ReadRefusal) -> QuerySubject? {
         let subject: QuerySubject?
         do throws(StoreError) { subject = try QuerySubject(of: paging.selection, query, in: read, view) } catch {
             throw .store(error)
@@ -64,6 +66,7 @@ package struct GatedRead {
         else {
             throw .error(gate.limitReached(pausedUntil: read.pauseAtLimit))
         }
+        return subject
     }
 
     /// Completes the frame at the offset `start`. It leaves when the request's lines are durable.

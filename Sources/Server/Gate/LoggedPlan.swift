@@ -10,7 +10,11 @@ import Records
 final class LoggedPlan {
     /// All that a head depends on, beside the plan.
     struct HeadKey: Equatable {
-        enum Kind { case asked, read, notFound }
+        enum Kind {
+            case asked, read, notFound
+            /// A second `asked` line, with the only record of a count. It has no `right`, so nothing charges it.
+            case matched
+        }
 
         let kind: Kind
         let operation: LoggedRead.Operation
@@ -57,12 +61,14 @@ final class LoggedPlan {
     /// Renders a head.
     func makeHead(_ key: HeadKey) -> Head {
         let rights: [PersonalData.Right] = key.rights.map { personal.rights[$0] }
-        var line = DisclosureLine(key.kind == .asked ? .asked : .read, principal: plan.usageKey.principal)
+        let isAsked: Bool = key.kind == .asked || key.kind == .matched
+        var line = DisclosureLine(isAsked ? .asked : .read, principal: plan.usageKey.principal)
         (line.gateway, line.dataset, line.operation) = (key.gateway, plan.usageKey.dataset, key.operation.name)
-        line.right = rights.map { $0.agreement.map(DisclosureLine.right(ofAgreement:)) ?? DisclosureLine.ownerRight }
         line.fields = plan.schema.fields.compactMap { key.fields.contains($0.id) ? $0.name : nil }
         line.purpose = rights.map(\.purpose).filter { !$0.isEmpty }.joined(separator: "; ")
         line.isNotFound = key.kind == .notFound
+        guard key.kind != .matched else { return Head(key: key, text: LineHead(of: line), unlimited: []) }
+        line.right = rights.map { $0.agreement.map(DisclosureLine.right(ofAgreement:)) ?? DisclosureLine.ownerRight }
         let unlimited: [Int] = key.rights.compactMap { personal.rights[$0].recordsADay == nil ? accounts[$0] : nil }
         return Head(key: key, text: LineHead(of: line), unlimited: unlimited)
     }

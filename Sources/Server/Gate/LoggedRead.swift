@@ -47,6 +47,8 @@ final class LoggedRead {
     @exclusivity(unchecked) var id: UInt64
     /// A line was added in this turn.
     @exclusivity(unchecked) var hasLines = false
+    /// The number of the `asked` line, if this turn has made it.
+    @exclusivity(unchecked) var queryLine: Int?
     /// The line of the record before, which most records go into too.
     @exclusivity(unchecked) var last: (head: LoggedPlan.Head, line: DisclosureBatch.Line)?
 

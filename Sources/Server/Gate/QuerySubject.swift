@@ -70,7 +70,8 @@ struct QuerySubject {
         }
     }
 
-    private static func person(of record: borrowing MaskedRecord) -> String? {
+    /// The number of the person whom the record is about; nil if it names none.
+    static func person(of record: borrowing MaskedRecord) -> String? {
         var number: String?
         record.withPersonForLog { number = $0.map { String(decoding: $0, as: UTF8.self) } }
         return number

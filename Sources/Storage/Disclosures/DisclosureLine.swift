@@ -57,6 +57,7 @@ package struct DisclosureLine: Equatable, Sendable {
     /// person.
     package var selection: [Criterion] = []
     /// An `asked` line has the keys that its filter names, and those of the one person whom its key bounds single out.
+    /// That of a count also has the only record that matched.
     package var keys = TextList()
     /// The keys were absent or hidden, and are written as `notFound`.
     package var isNotFound = false

@@ -25,9 +25,12 @@ import Wire
             #expect(try await near.scan(Selection(filter: filter), fields: [1]).error == nil)
             let lines: [DisclosureLine] = try world.lines().filter { $0.selection.last?.value == filter }
             #expect(lines.map(\.event) == [.asked, .asked], "\(filter)")
-            #expect(lines.allSatisfy { $0.keys.strings == keys && $0.persons.strings == keys }, "\(filter)")
+            // The count also names the only record that it matches.
+            let named: [[String]] = [filter == "key <> 'p2'" ? keys + ["p0"] : keys, keys]
+            #expect(lines.map(\.keys.strings) == named, "\(filter)")
+            #expect(lines.map(\.persons.strings) == named, "\(filter)")
         }
-        for (person, lines) in [("p0", 4), ("p1", 6), ("o'x", 2), ("p3", 0)] {
+        for (person, lines) in [("p0", 5), ("p1", 6), ("o'x", 2), ("p3", 0)] {
             #expect(try found(person, in: world) == lines, "\(person)")
         }
         await world.stop()

@@ -92,6 +92,10 @@ struct CountHandler {
         } else if state.entries != nil {
             outcome = try stepEntries(&state, step)
         }
+        // The log names the only record of a count, and a tally of entries has no key.
+        if case let .complete(whole) = outcome, whole.records == 1, state.permit?.isLogged == true {
+            outcome = .abandoned
+        }
         if case .abandoned = outcome, state.entries.take() != nil { state.basis = nil }
         state.basis = exchange.basis.older(of: state.basis)
         switch outcome {
@@ -115,6 +119,17 @@ struct CountHandler {
         defer { state.progress.rest = exchange.loop.endStep() }
         var fits = true
         let selection = state.message.selection
+        if tally.records == 0, let permit = state.permit, permit.isLogged {
+            let end = try view.find(
+                &search, from: state.position, keys: (selection.from, selection.to, selection.prefix),
+                examinedMax: examinedMax
+            ) { key, record in
+                if tally.records == 0 { permit.noteFirst(record, key: key) }
+                fits = tally.add(record)
+                return fits
+            }
+            return (end, fits)
+        }
         let end = try view.find(
             &search, from: state.position, keys: (selection.from, selection.to, selection.prefix),
             examinedMax: examinedMax
