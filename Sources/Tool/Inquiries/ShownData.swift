@@ -12,7 +12,7 @@ package struct ShownData {
     /// What the person is told of a line. It has nothing else, so that neither the number nor the order of the entries
     /// tells unnamed agencies apart.
     package struct Entry: Hashable {
-        /// False if somebody only searched by the number, or found nothing under it.
+        /// False if somebody only searched or counted, or found nothing under the number.
         var isShown: Bool
         var day: Int32
         var dataset: String
@@ -42,6 +42,9 @@ package struct ShownData {
     package let withoutPerson: [UnsearchedDataset]
 
     private var listedWithoutPerson: [UnsearchedDataset] { withoutPerson.filter { datasets[$0.code] != nil } }
+
+    /// Whether lines were found that stay out of the answer. The person is told that, and nothing else of them.
+    package var leavesOutLines: Bool { !(unlisted.isEmpty && earlier.isEmpty) }
 
     /// Takes the catalogue's documents of each kind, and the datasets of the steward method `catalogue`.
     package init(
@@ -117,6 +120,8 @@ package struct ShownData {
         if let day = period.until { notes.append("Reads after \(day.text) are left out.") }
         notes.append(
             "This answer covers the datasets of the published catalogue, from when each began to log persons' numbers.")
+        notes.append("Searches and counts by other data than the number are left out if they matched nobody.")
+        notes.append("So are such counts if they matched several records, or were made under Kho 0.5.0 or earlier.")
         notes += listedWithoutPerson.map {
             "The dataset \"\($0.name)\" is not kept by persons' numbers, so its reads could not be searched."
         }
@@ -131,10 +136,13 @@ package struct ShownData {
         }
         gaps += losses.map { "Reads may be missing: \(Message.relayed($0))." }
         if isOfCopy { gaps.append("Only a copy of one node's log was searched, so reads may be missing.") }
+        if leavesOutLines {
+            gaps.append("Reads of datasets outside the published catalogue were found, and are left out.")
+        }
         return ReportDocument(
             title: "Who was shown a person's data", time: time, logIndex: nil, notes: notes,
             sections: [
-                section("Data that was shown", isShown: true), section("Searches by the number", isShown: false),
+                section("Data that was shown", isShown: true), section("Searches and counts", isShown: false),
             ]
         ).lacking(gaps)
     }
@@ -145,7 +153,7 @@ package struct ShownData {
         let gaps: [LogGap] = gaps.map { LogGap(node: $0.node, reason: $0.reason) }
         let members: [Document.Member] = [
             .init("person", .string(person.text)), .init("lines", .array(entries.map(\.document))),
-            UnsearchedDataset.member(listedWithoutPerson),
+            UnsearchedDataset.member(listedWithoutPerson), .init("linesLeftOut", .bool(leavesOutLines)),
         ]
         return Report(
             schema: "kho.disclosure.person/1", body: .object(members + gaps.members), rows: "lines",

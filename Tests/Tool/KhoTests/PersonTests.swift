@@ -150,6 +150,23 @@ import Testing
         return shown
     }
 
+    /// A line of a listed dataset, of an unlisted or deleted one, and of one that had the listed one's code before.
+    @Test(arguments: [("people", "2026-12-01", false), ("secret", "2026-12-01", true), ("people", "2026-10-01", true)])
+    func theAnswerSaysThatLinesAreLeftOut(_ code: String, _ day: String, _ isLeftOut: Bool) throws {
+        var shown = ShownData(
+            person: try PersonNumber("1"), datasets: [["code": "people", "name": "Dân", "listed": true]], agencies: [],
+            principals: [], rules: [], listed: [["code": "people", "entered": "2026-11-01"]])
+        let row: Document = ["time": .string(day + "T01:00:00.000Z"), "event": "asked", "dataset": .string(code)]
+        shown.take([row])
+        let text: String = shown.document(period: (nil, nil), unsearched: [], isOfCopy: false, at: 0).text(in: english)
+        #expect(shown.entries.isEmpty == isLeftOut)
+        #expect(text.contains("(incomplete)") == isLeftOut)
+        #expect(text.contains("outside the published catalogue") == isLeftOut)
+        #expect(text.contains("if they matched nobody"))
+        #expect(!text.contains("secret"))
+        #expect(shown.report(gaps: []).body["linesLeftOut"]?.bool == isLeftOut)
+    }
+
     @Test func unnamedAndDeletedAgenciesCannotBeToldApartOrCounted() throws {
         let one = try shown([("a/app", "thuế"), ("y/app", "điều tra")])
         let many = try shown([("z/other", "x"), ("gone/app", "y"), ("y/app", "z"), ("a/app", "thuế")])
