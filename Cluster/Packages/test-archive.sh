@@ -82,7 +82,7 @@ expect stored '/pieces/**/n2/**'
 expect far deletefile "far:kho-archive/$(head -n 1 "$scratch/last")"
 ! on n2 systemctl start kho-drill 2>"$scratch/last" || failed "the drill passes without a piece"
 [ "$(on n2 systemctl show --property ExecMainStatus --value kho-drill)" = 2 ] || failed "the drill's status is not 2"
-until_done archive_health .warning
+until_done archive_health '.ok | not'
 expect far copy --checksum "$machines/n2/var/backups/kho/pieces" far:kho-archive/pieces
 expect on n2 systemctl start kho-drill
 until_done archive_health '.ok and (.warning | not)'

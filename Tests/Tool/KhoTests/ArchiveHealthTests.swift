@@ -62,7 +62,7 @@ import Testing
         #expect(verdict(good, node("q1") { $0.archivingSeconds = 172_801 }) == "ok")
         #expect(verdict(good, old) == "warns")
         #expect(verdict(good, node("n1") { $0.drillAgeSeconds = 172_801 }) == "warns")
-        #expect(verdict(good, node("n1") { ($0.drillAgeSeconds, $0.drillFailedSeconds) = (9, 1) }) == "warns")
+        #expect(verdict(good, node("n1") { ($0.drillAgeSeconds, $0.drillFailedSeconds) = (9, 1) }) == "fails")
         #expect(verdict(node("n1") { ($0.drillAgeSeconds, $0.drillMissed) = (9, ["q1"]) }, node("q1")) == "warns")
         // It began to archive after that drill.
         #expect(verdict(node("n1") { ($0.drillAgeSeconds, $0.drillMissed) = (99, ["q1"]) }, node("q1")) == "ok")

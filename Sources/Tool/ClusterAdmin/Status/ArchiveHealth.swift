@@ -84,7 +84,7 @@ struct ArchiveHealth {
         let (name, drilled): (String, ArchiveStatus?) = (member.name, member.archive)
         if let seconds = drilled?.drillFailedSeconds {
             let command: String = logs ?? "journalctl -u kho-drill"
-            return [Finding(text: "the drill of \(name) failed \(Self.age(seconds)) ago: \(command)")]
+            return [Finding(text: "the drill of \(name) failed \(Self.age(seconds)) ago: \(command)", fails: true)]
         }
         let seconds: Int64 = drilled?.drillAgeSeconds ?? drilled?.archivingSeconds ?? 0
         guard seconds <= Self.drillSecondsMax else {
