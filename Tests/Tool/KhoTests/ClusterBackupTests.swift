@@ -40,6 +40,17 @@ import Testing
         #expect(check(node(nil, unreadable: "/k")).hasPrefix("warn: s1 cannot read a backup key in /k"))
     }
 
+    @Test(arguments: [false, true])
+    func aMissingBackupIsUnhealthyOnlyIfWarningsCount(isStrict: Bool) {
+        let status = ClusterStatusTests.status("leader", applied: 184_211).members ?? []
+        let look = ClusterStatusTests.look([.success(.object(status + [.init("backups", BackupStatus().document)]))])
+        let body = look.healthReport(of: [look.leading, look.backup], isStrict: isStrict).body
+        #expect(look.backup.fails(isStrict: isStrict) == isStrict)
+        #expect(!look.leading.fails(isStrict: isStrict))
+        #expect(body["healthy"] == Document.bool(!isStrict))
+        #expect(body["checks"]?.array?.last?["ok"] == Document.bool(true))
+    }
+
     @Test func aClusterWithoutBackupsIsWarned() {
         let keyless = BackupStatus(hasKey: false, ageSeconds: nil)
         #expect(check(keyless).hasPrefix("warn: no node that answers has a backup key"))

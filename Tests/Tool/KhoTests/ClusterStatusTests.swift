@@ -77,7 +77,7 @@ import Testing
                 .success(with(Self.status("learner", applied: 184_210, alarms: ["TOKENS"]), [.init("refusedTokens", .array(refused))])),
             ], learners: 1)
         #expect(
-            look.healthReport.rendered(.table).split(separator: "\n").suffix(11) == [
+            look.healthReport(of: look.checks).rendered(.table).split(separator: "\n").suffix(11) == [
                 "alarms        no    q2 TOKENS (issuer lgsp, rule 5)", "versions      yes   0.1.0",
                 "keys          warn  one of issuer lgsp expires in 21 days, one of issuer sso expires in 1 day, all of issuer old have expired: register the next one beside it (kho issuer apply)",
                 "certificates  yes   none expires within 30 days",

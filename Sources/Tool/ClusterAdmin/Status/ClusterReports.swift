@@ -114,6 +114,9 @@ extension ClusterStatus {
         package var warns = false
         /// What was found.
         package var finding: String
+
+        /// Whether the check makes the cluster unhealthy. With `isStrict` a warning does too.
+        package func fails(isStrict: Bool) -> Bool { !holds || (isStrict && warns) }
     }
 
     /// The checks of `kho cluster health`.
@@ -178,12 +181,13 @@ extension ClusterStatus {
             name: "keys", holds: true, warns: true, finding: ending.joined(separator: ", ") + ": register the next one beside it (kho issuer apply)")
     }
 
-    /// `kho cluster health`.
-    package var healthReport: Report {
-        Report(
+    /// `kho cluster health`, with a row for each of these checks.
+    package func healthReport(of checks: [Check], isStrict: Bool = false) -> Report {
+        let isHealthy = !checks.contains { $0.fails(isStrict: isStrict) }
+        return Report(
             schema: "kho.cluster.health/1",
             body: [
-                "cluster": .string(clusterName), "healthy": .bool(checks.allSatisfy(\.holds)),
+                "cluster": .string(clusterName), "healthy": .bool(isHealthy),
                 "checks": .array(checks.map { ["check": .string($0.name), "ok": .bool($0.holds), "warning": .bool($0.warns), "finding": .string($0.finding)] }),
             ],
             rows: "checks",

@@ -50,14 +50,17 @@ struct ClusterCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Check leader, quorum, members, lag, alarms, versions, issuers' keys, certificates, space, level and query nodes.",
             discussion: "Exit status 2 if a check fails. A warning is no failure.")
+        @Flag(help: "Count warnings as failures, such as an old or missing backup.")
+        var strict: Bool = false
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
             let administration = try cluster.administration()
             let status = try await ClusterStatus.take(administration).withHolders(administration)
-            output.print(status.healthReport)
-            let failed = status.checks.filter { !$0.holds }
+            let checks = status.checks
+            output.print(status.healthReport(of: checks, isStrict: strict))
+            let failed = checks.filter { $0.fails(isStrict: strict) }
             guard failed.isEmpty else {
                 throw CommandError.checkFailed(
                     "the cluster is not healthy", details: failed.map { "\(Message.word($0.name)): \(Message.word($0.finding))" },
