@@ -185,20 +185,19 @@ tests:
   - name: the link to the second site is cut for ten minutes
     interval: 1m
     input_series:
-      - {series: 'kho_archive_lag_seconds{job="kho",instance="n1"}', values: '5x9 60+60x9 5x70'}
+      - {series: 'kho_archive_health{job="kho",instance="n1",check="lag"}', values: '0x11 1x7 0x70'}
       - {series: 'kho_standby_lag_seconds{job="kho",instance="n1"}', values: '0x9 60+60x9 0x70'}
-      - {series: 'kho_archive_gaps_total{job="kho",instance="n1"}', values: '0x19 1x70'}
     alert_rule_test:
-      - {eval_time: 12m, alertname: KhoArchiveLags}
+      - {eval_time: 14m, alertname: KhoArchive}
       - eval_time: 18m
-        alertname: KhoArchiveLags
+        alertname: KhoArchive
         exp_alerts:
-          - exp_labels: {severity: warning, job: kho, instance: n1}
+          - exp_labels: {severity: warning, job: kho, instance: n1, check: lag}
             exp_annotations:
-              summary: n1 has not stored its archive for over two minutes
+              summary: the archive of n1 warns in the check lag
               cause: the far store or the unit kho-archive is down, or the archive's folder fails
-              command: journalctl -u kho-archive
-      - {eval_time: 21m, alertname: KhoArchiveLags}
+              command: "on n1: journalctl -u kho-archive"
+      - {eval_time: 21m, alertname: KhoArchive}
       - {eval_time: 9m, alertname: KhoStandbyLags}
       - eval_time: 18m
         alertname: KhoStandbyLags
@@ -208,16 +207,6 @@ tests:
               summary: a standby is more than ten seconds behind
               cause: it is down, or the link to the second site is cut or too slow
               command: kho cluster health
-      - {eval_time: 18m, alertname: KhoArchiveGap}
-      - eval_time: 25m
-        alertname: KhoArchiveGap
-        exp_alerts:
-          - exp_labels: {severity: warning, job: kho, instance: n1}
-            exp_annotations:
-              summary: the archive of n1 has a new gap
-              cause: the node installed a snapshot, or could not write its folder for too long
-              command: systemctl start kho-backup
-      - {eval_time: 85m, alertname: KhoArchiveGap}
 
   - name: two nodes have plain disks, one of them on purpose
     interval: 1m
@@ -253,29 +242,24 @@ tests:
               command: kho cluster health
       - {eval_time: 130m, alertname: KhoRewriteOverdue}
 
-  - name: the first drill passes after 50 hours, and then only those of another node
-    interval: 30m
+  - name: the store refuses the backups of one node, and the drill of another fails
+    interval: 1m
     input_series:
-      - {series: 'kho_archive_lag_seconds{job="kho",instance="n1"}', values: '0x200'}
-      - {series: 'kho_archive_drill_timestamp_seconds{job="kho",instance="n1"}', values: '_x100 180000x100'}
-      - {series: 'kho_archive_drill_timestamp_seconds{job="kho",instance="n2"}', values: '_x100 180000+1800x100'}
+      - {series: 'kho_archive_health{job="kho",instance="n1",check="lag"}', values: '0x20'}
+      - {series: 'kho_archive_health{job="kho",instance="n1",check="backup_age"}', values: '1x9 0x10'}
+      - {series: 'kho_archive_health{job="kho",instance="n2",check="drill"}', values: '2x9 0x10'}
     alert_rule_test:
-      - {eval_time: 47h, alertname: KhoDrillOld}
-      - eval_time: 49h
-        alertname: KhoDrillOld
+      - eval_time: 5m
+        alertname: KhoArchive
         exp_alerts:
-          - exp_labels: {severity: warning, job: kho}
+          - exp_labels: {severity: warning, job: kho, instance: n1, check: backup_age}
             exp_annotations:
-              summary: a node's archive has passed no drill for 48 hours
-              cause: the drill fails, or kho-drill.timer is not enabled
-              command: journalctl -u kho-drill
-      - {eval_time: 51h, alertname: KhoDrillOld}
-      - {eval_time: 97h, alertname: KhoDrillOld}
-      - eval_time: 99h
-        alertname: KhoDrillOld
-        exp_alerts:
-          - exp_labels: {severity: warning, job: kho}
+              summary: the archive of n1 warns in the check backup_age
+              cause: new backups are not taken, or the far store refuses them
+              command: "on n1: journalctl -u kho-backup -u kho-archive"
+          - exp_labels: {severity: warning, job: kho, instance: n2, check: drill}
             exp_annotations:
-              summary: a node's archive has passed no drill for 48 hours
-              cause: the drill fails, or kho-drill.timer is not enabled
-              command: journalctl -u kho-drill
+              summary: the archive of n2 fails in the check drill
+              cause: the last drill has failed, or none has passed for two days
+              command: "on n2: journalctl -u kho-drill"
+      - {eval_time: 12m, alertname: KhoArchive}

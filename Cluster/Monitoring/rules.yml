@@ -114,37 +114,31 @@ groups:
           cause: the cluster takes no writes, or the node cannot read its files
           command: kho cluster health
 
-      - alert: KhoArchiveLags
-        expr: kho_archive_lag_seconds > 120
+      # The node's own verdict: 1 is a warning of kho cluster health, 2 a failure.
+      - alert: KhoArchive
+        expr: kho_archive_health > 0
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has not stored its archive for over two minutes"
-          cause: the far store or the unit kho-archive is down, or the archive's folder fails
-          command: journalctl -u kho-archive
-
-      - alert: KhoArchiveGap
-        expr: increase(kho_archive_gaps_total[1h]) > 0
-        for: 3m
-        labels: {severity: warning}
-        annotations:
-          summary: "the archive of {{ $labels.instance }} has a new gap"
-          cause: the node installed a snapshot, or could not write its folder for too long
-          command: systemctl start kho-backup
-
-      # The oldest of the nodes' last drills. Also where there was none in two days of archiving.
-      - alert: KhoDrillOld
-        expr: >-
-          time() - min by (job) (max_over_time(kho_archive_drill_timestamp_seconds[1h]) > 0) > 48 * 3600
-          or (max by (job) (max_over_time(kho_archive_lag_seconds[1h] offset 48h))
-          and max by (job) (max_over_time(kho_archive_lag_seconds[1h]))
-          unless max by (job) (max_over_time(kho_archive_drill_timestamp_seconds[1h]) > 0))
-        for: 3m
-        labels: {severity: warning}
-        annotations:
-          summary: a node's archive has passed no drill for 48 hours
-          cause: the drill fails, or kho-drill.timer is not enabled
-          command: journalctl -u kho-drill
+          summary: >-
+            the archive of {{ $labels.instance }} {{ if eq $value 2.0 }}fails{{ else }}warns{{ end }}
+            in the check {{ $labels.check }}
+          cause: >-
+            {{ $check := $labels.check }}
+            {{- if eq $check "folder" }}it cannot write its archive
+            {{- else if eq $check "lag" }}the far store or the unit kho-archive is down, or the archive's folder fails
+            {{- else if eq $check "backup" }}no backup is stored since the archive began or had a gap
+            {{- else if eq $check "backup_age" }}new backups are not taken, or the far store refuses them
+            {{- else if eq $check "drill" }}the last drill has failed, or none has passed for two days
+            {{- else if eq $check "expiry" }}it keeps files beyond the term of erasures
+            {{- else }}see "Watch it" in docs/operating/archive.md{{ end }}
+          command: >-
+            {{ $check := $labels.check }}
+            {{- if eq $check "lag" }}on {{ $labels.instance }}: journalctl -u kho-archive
+            {{- else if eq $check "drill" }}on {{ $labels.instance }}: journalctl -u kho-drill
+            {{- else if eq $check "backup" "backup_age" }}on {{ $labels.instance }}:
+            journalctl -u kho-backup -u kho-archive
+            {{- else }}kho cluster health{{ end }}
 
       - alert: KhoStorageUnencrypted
         expr: kho_storage_encrypted == 0 unless on (job, instance) kho_storage_encryption_info{setting="none"}

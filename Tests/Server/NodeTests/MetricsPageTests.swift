@@ -120,6 +120,7 @@ import Testing
             "kho_state_rewritten_timestamp_seconds": 26, "kho_state_rewrite_due_timestamp_seconds": 27,
             "kho_watches_waiting": 18, "kho_changes_bytes": 19,
             "kho_archive_lag_seconds": 23, "kho_archive_gaps_total": 24, "kho_archive_drill_timestamp_seconds": 25,
+            "kho_archive_health{check=\"lag\"}": 0,
             "kho_indexes{state=\"building\"}": 2, "kho_index_entries": 20, "kho_index_duplicates": 22,
             "kho_requests_total{operation=\"watch\",outcome=\"ok\"}": 0,
         ]
@@ -129,6 +130,39 @@ import Testing
         #expect(metrics["process_open_fds"] ?? 0 >= 3)
         let started = WallClock.now() / 1_000 - Int64(metrics["process_start_time_seconds"] ?? 0)
         #expect((0..<86_400).contains(started), "\(started)")
+    }
+
+    /// A store may take the small pieces and refuse the large backups, so that nothing lags.
+    @Test func eachFindingOfTheArchiveHasItsGrade() throws {
+        let usual = try Self.page()
+        func raised(as role: NodeConfiguration.Role = .storage, _ change: (inout ArchiveStatus) -> Void) throws
+            -> [String: Double]
+        {
+            var status = ArchiveStatus()
+            change(&status)
+            var configuration = usual.configuration
+            configuration.role = role
+            var node = usual.metrics
+            node?.archive = ArchiveMetrics(status: status, drill: nil)
+            let page = MetricsPage(
+                configuration: configuration, clusterName: "c", metrics: node, level: nil, leaderChanges: 0,
+                requests: nil, certificateEnds: [], newestBackup: nil, process: usual.process, freeBytes: nil)
+            let metrics = try MetricsReader(page.text)
+            var grades: [String: Double] = [:]
+            for check in ["folder", "lag", "backup", "backup_age", "drill", "expiry"] {
+                grades[check] = metrics["kho_archive_health{check=\"\(check)\"}"] ?? -1
+            }
+            return grades.filter { $0.value != 0 }
+        }
+        #expect(try raised { _ in } == [:])
+        #expect(try raised { $0.trouble = "lost" } == ["folder": 2])
+        #expect(try raised { $0.lagSeconds = 121 } == ["lag": 1])
+        #expect(try raised { $0.secondsWithoutBackup = 0 } == ["backup": 1])
+        #expect(try raised { $0.backupAgeSeconds = 61 * 3_600 } == ["backup_age": 2])
+        #expect(try raised { $0.drillFailedSeconds = 1 } == ["drill": 2])
+        #expect(try raised { $0.archivingSeconds = 172_801 } == ["drill": 1])
+        #expect(try raised(as: .query) { $0.archivingSeconds = 172_801 } == [:])
+        #expect(try raised { $0.overdue = "/b/old.kho" } == ["expiry": 1])
     }
 
     @Test(arguments: [

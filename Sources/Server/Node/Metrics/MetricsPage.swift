@@ -44,7 +44,7 @@ struct MetricsPage {
         expiries.add(to: &page)
         rewrite?.add(to: &page)
         disclosures?.add(to: &page)
-        metrics?.archive?.add(to: &page)
+        metrics?.archive?.add(to: &page, isQueryNode: configuration.role != .storage)
         indexes?.add(to: &page)
         addProcess(to: &page)
         return page.text

@@ -1,6 +1,6 @@
 import AdminWire
 import Console
-import Core
+import NodeFiles
 
 /// The row `archive` of `kho cluster health`. One storage node that archives well is enough, since all have the same
 /// log. Each query node has lines of its own, and each drill checks its own node's transport.
@@ -11,6 +11,9 @@ struct ArchiveHealth {
         var servesClients: Bool
         /// Nil if it does not archive.
         var archive: ArchiveStatus?
+
+        /// A member that does not archive passes.
+        var verdict: ArchiveVerdict { ArchiveVerdict(archive ?? ArchiveStatus(), isQueryNode: servesClients) }
     }
 
     private struct Finding {
@@ -21,12 +24,6 @@ struct ArchiveHealth {
     let members: [Member]
     /// The command that shows the logs of `kho start`, which has no services to name.
     var logs: String? = ServiceAdvice.current.logs?.description
-
-    private static let secondsWithoutBackupMax: Int64 = 2 * 3_600
-    private static let drillSecondsMax: Int64 = 48 * 3_600
-    /// A backup is stored daily, and a bucket keeps it for three days at least.
-    private static let backupSecondsWarned: Int64 = 36 * 3_600
-    private static let backupSecondsMax: Int64 = 60 * 3_600
 
     /// Nil if no member archives.
     var check: ClusterStatus.Check? {
@@ -52,24 +49,25 @@ struct ArchiveHealth {
         guard let archive = member.archive else {
             return [Finding(text: "\(name) does not archive its disclosure log: add [archive] to its configuration")]
         }
+        let verdict: ArchiveVerdict = member.verdict
         var findings: [Finding] = []
-        if archive.trouble != nil {
+        if verdict.folder != .passes {
             findings.append(Finding(text: "\(name) cannot archive: see its alarm ARCHIVE", fails: true))
         }
-        if archive.lagSeconds > Limits.archiveLagSecondsWarned {
+        if verdict.lag != .passes {
             let command: String = logs ?? "journalctl -u kho-archive"
             let text: String = "the archive of \(name) lags by \(Self.age(archive.lagSeconds)): \(command)"
-            findings.append(Finding(text: text, fails: archive.lagSeconds > Limits.archiveLagSecondsMax))
+            findings.append(Finding(text: text, fails: verdict.lag == .fails))
         }
         if let seconds = archive.secondsWithoutBackup {
             let command: String = logs ?? "systemctl start kho-backup"
             let text: String = "\(name) has had no stored backup for \(Self.age(seconds)): \(command)"
-            findings.append(Finding(text: text, fails: seconds > Self.secondsWithoutBackupMax))
+            findings.append(Finding(text: text, fails: verdict.backup == .fails))
         }
-        if let seconds = archive.backupAgeSeconds, seconds > Self.backupSecondsWarned {
+        if let seconds = archive.backupAgeSeconds, verdict.backupAge != .passes {
             let command: String = logs ?? "systemctl start kho-backup"
             let text: String = "\(name) stored its last backup \(Self.age(seconds)) ago: \(command)"
-            findings.append(Finding(text: text, fails: seconds > Self.backupSecondsMax))
+            findings.append(Finding(text: text, fails: verdict.backupAge == .fails))
         }
         return findings
     }
@@ -86,8 +84,8 @@ struct ArchiveHealth {
             let command: String = logs ?? "journalctl -u kho-drill"
             return [Finding(text: "the drill of \(name) failed \(Self.age(seconds)) ago: \(command)", fails: true)]
         }
-        let seconds: Int64 = drilled?.drillAgeSeconds ?? drilled?.archivingSeconds ?? 0
-        guard seconds <= Self.drillSecondsMax else {
+        let seconds: Int64 = member.verdict.secondsWithoutDrill
+        guard member.verdict.drill == .passes else {
             let command: String = logs ?? "systemctl start kho-drill"
             return [Finding(text: "no drill of \(name) has passed for \(Self.age(seconds)): \(command)")]
         }
