@@ -25,11 +25,12 @@ struct ArchiveHealth {
     /// The command that shows the logs of `kho start`, which has no services to name.
     var logs: String? = ServiceAdvice.current.logs?.description
 
+    private var storage: [Member] { members.filter { !$0.servesClients && $0.archive != nil } }
+    private var best: Member? { storage.min { rank($0) < rank($1) } }
+
     /// Nil if no member archives.
     var check: ClusterStatus.Check? {
         guard members.contains(where: { $0.archive != nil }) else { return nil }
-        let storage: [Member] = members.filter { !$0.servesClients && $0.archive != nil }
-        let best: Member? = storage.min { rank($0) < rank($1) }
         var findings: [Finding] = best.map(self.findings) ?? [Finding(text: "no storage node that answers archives")]
         findings += members.filter(\.servesClients).flatMap(self.findings) + storage.flatMap(drillFindings)
         findings += storage.compactMap(overdueFinding)
@@ -38,6 +39,28 @@ struct ArchiveHealth {
         return ClusterStatus.Check(
             name: "archive", holds: holds, warns: holds && !findings.isEmpty, finding: texts.joined(separator: "; "))
     }
+
+    /// The part of the row that concerns the records, with its worst finding alone. Nil if no storage node archives.
+    var restoration: ClusterStatus.Check? {
+        guard let best else { return nil }
+        let all: [Finding] = findings(of: best) + storage.compactMap(drillFinding)
+        guard let worst = all.first(where: \.fails) ?? all.first else {
+            return ClusterStatus.Check(name: "archive", holds: true, finding: lastDrill)
+        }
+        return ClusterStatus.Check(name: "archive", holds: !worst.fails, warns: !worst.fails, finding: worst.text)
+    }
+
+    /// The findings that concern disclosure logs and erasures.
+    var accountability: [String] {
+        guard members.contains(where: { $0.archive != nil }) else { return [] }
+        var all: [Finding] = members.filter(\.servesClients).flatMap(self.findings)
+        all += storage.flatMap(missedLogs)
+        all += storage.compactMap(overdueFinding)
+        return all.map(\.text)
+    }
+
+    /// Whether a storage node has stored pieces, and a backup from which they can be replayed.
+    var hasBackup: Bool { storage.contains { $0.archive?.storedIndex != nil && $0.verdict.backup == .passes } }
 
     private func rank(_ member: Member) -> (Int, Int, Int64) {
         let all: [Finding] = findings(of: member)
@@ -79,28 +102,37 @@ struct ArchiveHealth {
     }
 
     private func drillFindings(of member: Member) -> [Finding] {
-        let (name, drilled): (String, ArchiveStatus?) = (member.name, member.archive)
-        if let seconds = drilled?.drillFailedSeconds {
+        drillFinding(of: member).map { [$0] } ?? missedLogs(of: member)
+    }
+
+    private func drillFinding(of member: Member) -> Finding? {
+        let name: String = member.name
+        if let seconds = member.archive?.drillFailedSeconds {
             let command: String = logs ?? "journalctl -u kho-drill"
-            return [Finding(text: "the drill of \(name) failed \(Self.age(seconds)) ago: \(command)", fails: true)]
+            return Finding(text: "the drill of \(name) failed \(Self.age(seconds)) ago: \(command)", fails: true)
         }
+        guard member.verdict.drill != .passes else { return nil }
+        let age: String = Self.age(member.verdict.secondsWithoutDrill)
+        let command: String = logs ?? "systemctl start kho-drill"
+        return Finding(text: "no drill of \(name) has passed for \(age): \(command)")
+    }
+
+    /// The query nodes whose transport discards the files, or sends them elsewhere.
+    private func missedLogs(of member: Member) -> [Finding] {
+        let name: String = member.name
         let seconds: Int64 = member.verdict.secondsWithoutDrill
-        guard member.verdict.drill == .passes else {
-            let command: String = logs ?? "systemctl start kho-drill"
-            return [Finding(text: "no drill of \(name) has passed for \(Self.age(seconds)): \(command)")]
-        }
-        // Its transport discards the files, or sends them elsewhere.
         return members.filter { $0.archive?.archivingSeconds ?? 0 > seconds }.map(\.name)
-            .filter { drilled?.drillMissed?.contains($0) == true }
+            .filter { member.archive?.drillMissed?.contains($0) == true }
             .map { Finding(text: "the drill of \(name) found no disclosure log of \($0): check its archive.env") }
     }
 
     private func summary(_ best: Member) -> [String] {
+        ["\(best.name) lags by \(Self.age(best.archive?.lagSeconds ?? 0))", lastDrill]
+    }
+
+    private var lastDrill: String {
         let drill: Int64? = members.compactMap(\.archive?.drillAgeSeconds).min()
-        return [
-            "\(best.name) lags by \(Self.age(best.archive?.lagSeconds ?? 0))",
-            drill.map { "the last drill passed \(Self.age($0)) ago" } ?? "no drill yet",
-        ]
+        return drill.map { "the last drill passed \(Self.age($0)) ago" } ?? "no drill yet"
     }
 
     private static func age(_ seconds: Int64) -> String { HumanText.duration(seconds: Int(seconds)) }
@@ -108,12 +140,13 @@ struct ArchiveHealth {
 
 extension ClusterStatus {
     /// Nil without an archive.
-    var archive: Check? {
+    var archive: Check? { archiveHealth.check }
+
+    var archiveHealth: ArchiveHealth {
         let answering: [Node] = nodes.filter { $0.replica != nil }
         return ArchiveHealth(
             members: answering.map {
                 .init(name: $0.name, servesClients: $0.servesClients, archive: $0.replica?.archive)
-            }
-        ).check
+            })
     }
 }

@@ -5,25 +5,36 @@ extension ClusterStatus {
     /// A daily backup and two hours to take it, as in the alert `KhoBackupOld`.
     static let backupSecondsMax: Int64 = 26 * 3_600
 
+    /// The node that knows of the newest backup, and that backup's age in seconds.
+    var newestBackup: (name: String, age: Int64)? {
+        let ages = nodes.compactMap { node in node.replica?.backups?.ageSeconds.map { (name: node.name, age: $0) } }
+        return ages.min { $0.age < $1.age }
+    }
+
+    /// A node whose release says nothing of backups.
+    var nodeSilentOnBackups: Node? { nodes.first { $0.replica != nil && $0.replica?.backups == nil } }
+
+    var backupKeyWarnings: [String] {
+        BackupKeyHealth(nodes.compactMap { node in node.replica?.backups.map { (node.name, $0) } }).warnings
+    }
+
     /// The age of the newest stored backup's data, by the clock of the node that made it. Never fails: the cluster
     /// works without backups. Warnings of the key files come first.
     var backup: Check {
-        let keys: [String] = BackupKeyHealth(nodes.compactMap { node in node.replica?.backups.map { (node.name, $0) } })
-            .warnings
+        let keys: [String] = backupKeyWarnings
         func check(warns: Bool, _ finding: String) -> Check {
             let findings: String = (keys + [finding]).joined(separator: "; ")
             return Check(name: "backup", holds: true, warns: warns || !keys.isEmpty, finding: findings)
         }
-        let ages = nodes.compactMap { node in node.replica?.backups?.ageSeconds.map { (name: node.name, age: $0) } }
         let keyed = nodes.first { $0.replica?.backups?.hasKey == true }
-        if let newest = ages.min(by: { $0.age < $1.age }) {
+        if let newest = newestBackup {
             let age = HumanText.duration(seconds: Int(newest.age))
             guard newest.age > Self.backupSecondsMax else {
                 return check(warns: false, "the newest is \(age) old, from \(newest.name)")
             }
             return check(warns: true, "the newest is \(age) old: kho node backup \(keyed?.name ?? newest.name) FILE")
         }
-        if let older = nodes.first(where: { $0.replica != nil && $0.replica?.backups == nil }) {
+        if let older = nodeSilentOnBackups {
             return check(warns: false, "unknown: \(older.name) runs an older release")
         }
         guard let keyed else {

@@ -48,10 +48,12 @@ struct ClusterCommand: ParsableCommand {
     /// `kho cluster health`
     struct Health: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Check leader, quorum, members, lag, alarms, versions, issuers' keys, certificates, space, level and query nodes.",
+            abstract: "Check that the cluster serves clients, can be restored, and logs reads of personal data.",
             discussion: "Exit status 2 if a check fails. A warning is no failure.")
         @Flag(help: "Count warnings as failures, such as an old or missing backup.")
         var strict: Bool = false
+        @Flag(help: "On a terminal, also show the checks that pass.")
+        var all: Bool = false
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
@@ -59,11 +61,19 @@ struct ClusterCommand: ParsableCommand {
             let administration = try cluster.administration()
             let status = try await ClusterStatus.take(administration).withHolders(administration)
             let checks = status.checks
-            output.print(status.healthReport(of: checks, isStrict: strict))
+            let terminal = Terminal.current()
+            let isSummarized = terminal.outputIsTerminal && output.output == .table
+            if isSummarized {
+                StandardStreams.write(status.healthText(of: checks, showsAll: all, on: terminal))
+            } else {
+                output.print(status.healthReport(of: checks, isStrict: strict))
+            }
             let failed = checks.filter { $0.fails(isStrict: strict) }
             guard failed.isEmpty else {
+                let details: [Message] = failed.map { "\(Message.word($0.name)): \(Message.word($0.finding))" }
+                // The same screen has the findings already.
                 throw CommandError.checkFailed(
-                    "the cluster is not healthy", details: failed.map { "\(Message.word($0.name)): \(Message.word($0.finding))" },
+                    "the cluster is not healthy", details: isSummarized && terminal.errorsAreTerminal ? [] : details,
                     remedy: status.sightings.objection?.remedy ?? "kho cluster status")
             }
         }

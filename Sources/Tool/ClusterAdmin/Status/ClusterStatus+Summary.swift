@@ -1,0 +1,109 @@
+import AdminWire
+import Console
+import Core
+import KhoClient
+import Localization
+
+/// What `kho cluster health` shows on a terminal: three answers, then the checks that need attention.
+extension ClusterStatus {
+    /// The answer to one question. It follows from the checks, and does not change the exit status.
+    struct Summary: Equatable, Sendable {
+        enum Verdict: String, Sendable {
+            case yes, warn
+            case no = "NO"
+
+            var emphasis: Emphasis {
+                switch self {
+                case .yes: .good
+                case .warn: .warning
+                case .no: .bad
+                }
+            }
+        }
+
+        let verdict: Verdict
+        /// Findings in English.
+        let reasons: [String]
+
+        init(_ verdict: Verdict, _ reasons: [String]) {
+            self.verdict = verdict
+            self.reasons = reasons
+        }
+    }
+
+    /// Whether clients are answered.
+    var serving: Summary {
+        if let failed = [quorum, oneCluster].first(where: { !$0.holds }) { return Summary(.no, [failed.finding]) }
+        guard clients.holds, !clients.warns else { return Summary(.no, [clients.finding]) }
+        guard space.holds else { return Summary(.warn, [space.finding]) }
+        let tolerated = Self.counted(max(0, workingVoters - majority), "failure")
+        return Summary(.yes, [clients.finding, "tolerates \(tolerated)"])
+    }
+
+    /// Whether the records would come back if all nodes were lost.
+    var restorable: Summary {
+        let archived = archiveHealth.restoration
+        if let archived, !archived.holds { return Summary(.no, [archived.finding]) }
+        guard newestBackup != nil || archiveHealth.hasBackup else {
+            guard nodeSilentOnBackups == nil else { return Summary(.warn, [backup.finding]) }
+            return Summary(.no, ["no node that answers knows of a backup"])
+        }
+        var reasons = Array(backupKeyWarnings.prefix(1))
+        if let newest = newestBackup {
+            reasons.append("the newest backup is \(HumanText.duration(seconds: Int(newest.age))) old")
+        }
+        reasons.append(archived?.finding ?? "no node that answers archives later writes")
+        let warns = backup.warns || archived?.warns == true
+        return Summary(warns ? .warn : .yes, reasons)
+    }
+
+    /// Whether reads of personal data and administrators' actions are recorded, and deleted records go.
+    var accountable: Summary {
+        guard Self.logsDisclosures(at: level) else {
+            return Summary(.no, ["reads of personal data are not logged: the log begins with kho cluster upgrade"])
+        }
+        if let log = disclosures, !log.holds { return Summary(.no, [log.finding]) }
+        if let node = nodes.first(where: { $0.answer?.alarms.contains("AUDIT") == true }) {
+            return Summary(.no, ["\(node.name) has the alarm AUDIT: its audit file may lack actions"])
+        }
+        let rows: [Check] = [disclosures, erasure].compactMap(\.self)
+        if let warning = rows.first(where: \.warns)?.finding ?? archiveHealth.accountability.first {
+            return Summary(.warn, [warning])
+        }
+        let erased: String = erasure?.finding ?? ""
+        return Summary(.yes, ["reads of personal data are logged", erased].filter { !$0.isEmpty })
+    }
+
+    /// The three answers and the table of these checks. Unless `showsAll` is set, those that pass are only counted.
+    package func healthText(
+        of checks: [Check], showsAll: Bool, on terminal: Terminal, in localization: Localization = .current
+    ) -> String {
+        let shown = checks.filter { showsAll || $0.fails(isStrict: true) }
+        var parts = [summaryText(colours: terminal.coloursOutput, localization)]
+        if !shown.isEmpty { parts.append(healthReport(of: shown).rendered(.table, on: terminal, in: localization)) }
+        if shown.count < checks.count {
+            let folded: Message = "checks that pass: \(checks.count - shown.count) (--all shows them)"
+            parts.append(localization.text(folded) + "\n")
+        }
+        return parts.joined(separator: "\n")
+    }
+
+    private func summaryText(colours: Bool, _ localization: Localization) -> String {
+        func row(_ question: String, _ summary: Summary) -> Document {
+            let reasons = summary.reasons.map { localization.word($0) }.joined(separator: "; ")
+            let verdict = summary.verdict.rawValue
+            return ["question": .string(question), "verdict": .string(verdict), "why": .string(reasons)]
+        }
+        let columns: [Table.Column] = [.init("", "question", .words), .init("", "verdict", .words), .named("", "why")]
+        var table = Table(
+            columns: columns,
+            rows: [row("Serving?", serving), row("Restorable?", restorable), row("Accountable?", accountable)],
+            emphasis: { member, value in
+                member == "verdict" ? Summary.Verdict(rawValue: value.string ?? "")?.emphasis : nil
+            })
+        table.localization = localization
+        // Given widths, a page has no header.
+        var widths: [Int]? = [0, 0, 0]
+        return table.page(&widths, colours: colours)
+    }
+}

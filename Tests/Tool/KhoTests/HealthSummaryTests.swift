@@ -1,0 +1,113 @@
+import AdminWire
+import Console
+import Core
+import KhoClient
+import Localization
+import Testing
+
+@testable import ClusterAdmin
+
+/// What `kho cluster health` shows on a terminal.
+@Suite struct HealthSummaryTests {
+    private typealias Summary = ClusterStatus.Summary
+
+    /// Three voters and a query node. The first voter says `first` and the query node `query`; both override the rest.
+    private func look(first: Document = [:], query: Document = [:], down: Int = 0) -> ClusterStatus {
+        func node(_ role: String, _ more: Document) -> Result<Document, KhoError> {
+            let usual: Document = [
+                "level": 4, "knownLevel": 4, "backups": BackupStatus().document,
+                "disclosures": NodeStatus.Disclosures().document,
+            ]
+            let parts: [Document] = [more, usual, ClusterStatusTests.status(role, applied: 184_211)]
+            let members: [Document.Member] = parts.flatMap { $0.members ?? [] }
+            return .success(.object(members))
+        }
+        var nodes = [node("leader", first), node("follower", [:]), node("follower", [:]), node("learner", query)]
+        for index in 0..<down { nodes[index + 1] = ClusterStatusTests.refused }
+        return ClusterStatusTests.look(nodes, learners: 1)
+    }
+
+    private func backedUp(hours: Int64) -> Document {
+        ["backups": BackupStatus(hasKey: true, ageSeconds: hours * 3_600).document]
+    }
+
+    private func archiving(_ change: (inout ArchiveStatus) -> Void) -> Document {
+        var status = ArchiveStatus()
+        change(&status)
+        return ["archive": status.document, "backups": BackupStatus(hasKey: true, ageSeconds: 65).document]
+    }
+
+    /// The answer in one line. Each reason must have its Vietnamese.
+    private func line(_ summary: Summary) -> String {
+        let untranslated = summary.reasons.filter { Localization(.vietnamese).word($0) == $0 }
+        #expect(untranslated.isEmpty)
+        return summary.verdict.rawValue + ": " + summary.reasons.joined(separator: "; ")
+    }
+
+    @Test func aClusterServesWithAQuorumAndAQueryNode() {
+        #expect(line(look().serving) == "yes: query nodes: q4; tolerates 1 failure")
+        #expect(line(look(down: 1).serving) == "yes: query nodes: q4; tolerates 0 failures")
+        #expect(look(down: 2).serving.verdict == .no)
+        #expect(line(look(query: ["damage": "why"]).serving) == "NO: no query node takes clients")
+        #expect(look(first: ["alarms": ["LOW_SPACE"]]).serving.verdict == .warn)
+    }
+
+    @Test func withoutAnArchiveTheNewestBackupDecides() {
+        let later = "no node that answers archives later writes"
+        #expect(line(look().restorable) == "NO: no node that answers knows of a backup")
+        #expect(line(look(first: backedUp(hours: 2)).restorable) == "yes: the newest backup is 2h 00m old; " + later)
+        #expect(look(first: backedUp(hours: 27)).restorable.verdict == .warn)
+    }
+
+    @Test func aFailedDrillOutweighsAFreshBackup() {
+        let passed = look(first: archiving { $0.drillAgeSeconds = 9 })
+        #expect(line(passed.restorable) == "yes: the newest backup is 1m 05s old; the last drill passed 9s ago")
+        let failed = look(
+            first: archiving {
+                $0.lagSeconds = 121
+                $0.drillFailedSeconds = 9
+            })
+        #expect(line(failed.restorable).hasPrefix("NO: the drill of s1 failed 9s ago: "))
+    }
+
+    @Test func theArchiveOfAQueryNodeConcernsOnlyItsLog() {
+        let late = look(first: archiving { _ in }, query: archiving { $0.lagSeconds = 901 })
+        #expect(late.restorable.verdict == .yes)
+        #expect(line(late.accountable).hasPrefix("warn: the archive of q4 lags by 15m 01s: "))
+    }
+
+    @Test func aLogThatIsNotWrittenIsNotAccountable() {
+        var log = NodeStatus.Disclosures()
+        log.wasBroken = true
+        #expect(line(look().accountable) == "yes: reads of personal data are logged")
+        #expect(look(query: ["disclosures": log.document]).accountable.verdict == .no)
+        #expect(line(look(query: ["alarms": ["AUDIT"]]).accountable).hasPrefix("NO: q4 has the alarm AUDIT"))
+        let old = ClusterStatusTests.look([.success(ClusterStatusTests.status("leader", applied: 184_211))])
+        #expect(line(old.accountable).hasPrefix("NO: reads of personal data are not logged"))
+    }
+
+    @Test func checksThatPassAreFolded() {
+        let status = look()
+        func text(showsAll: Bool, _ language: Language = .english) -> String {
+            status.healthText(
+                of: [status.leading, status.quorum, status.backup], showsAll: showsAll,
+                on: Terminal(outputIsTerminal: true), in: Localization(language))
+        }
+        let expected = """
+            Serving?      yes  query nodes: q4; tolerates 1 failure
+            Restorable?   NO   no node that answers knows of a backup
+            Accountable?  yes  reads of personal data are logged
+
+            CHECK   OK    FINDING
+            backup  warn  no node that answers has a backup key: kho node backup-key --help
+
+            checks that pass: 2 (--all shows them)
+
+            """
+        #expect(text(showsAll: false) == expected)
+        #expect(text(showsAll: true).contains("\nleader  yes   s1, term 8\n"))
+        #expect(!text(showsAll: true).contains("--all"))
+        #expect(text(showsAll: false, .vietnamese).contains("Khôi phục được?   KHÔNG"))
+        #expect(text(showsAll: false, .vietnamese).hasSuffix("số mục đạt: 2 (xem bằng --all)\n"))
+    }
+}
