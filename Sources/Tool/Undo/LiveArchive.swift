@@ -34,7 +34,9 @@ package enum LiveArchive {
     package static func settled(
         _ cluster: ArchivedCluster, in path: String, for period: WritePeriod, farWait: Duration = Limits.farPieceTime
     ) async throws -> (cluster: ArchivedCluster, isBehind: Bool) {
-        guard cluster.fork == nil, isLive(cluster), !period.isOver(at: cluster.end) else { return (cluster, false) }
+        guard cluster.fork == nil, isLive(cluster), !period.isOver(at: cluster.settledEnd) else {
+            return (cluster, false)
+        }
         StandardStreams.note("waiting for the archive to get the last writes")
         let time: Int64 = WallClock.now(), begun: ContinuousClock.Instant = .now
         // A log that is ahead of this clock has passed the time already, whatever it lacks.
@@ -45,7 +47,7 @@ package enum LiveArchive {
             let waited: Duration = begun.duration(to: .now)
             let isOver: Bool = wait?.isOver(after: waited) ?? (waited >= farWait)
             do throws(ReplayError) { cluster = try cluster.grown() ?? cluster } catch { throw CommandError(error) }
-            if period.isOver(at: cluster.end) { return (cluster, false) }
+            if period.isOver(at: cluster.settledEnd) { return (cluster, false) }
             if isOver, let wait, wait.hasRunningNode { return (cluster, wait.isBehind) }
             // Without a node to ask, as in a far store, only the log's time tells.
             let hasPassed: Bool = isTimeComparable && cluster.end.time.milliseconds >= time

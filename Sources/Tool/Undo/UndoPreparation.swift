@@ -46,10 +46,11 @@ package struct UndoPreparation {
 
     /// Throws `CommandError`.
     ///
-    /// - Parameter waiting: called once if it has to wait for the archive.
+    /// - Parameter waiting: called when a wait for the archive begins.
     package func plan(in scratch: String, waiting: () -> Void = {}) async throws -> UndoPlan {
         do {
-            let history: RecordHistory = try RecordHistory(request, of: dataset, in: cluster(), scratch: scratch)
+            let archived: ArchivedCluster = try await awaitBeginning(in: cluster(), waiting)
+            let history: RecordHistory = try RecordHistory(request, of: dataset, in: archived, scratch: scratch)
             let isCurrent: Bool = try await catchUp(history, waiting)
             try expectWrites(in: history)
             try history.writes.replay.rescan()
@@ -87,6 +88,26 @@ package struct UndoPreparation {
         return cluster
     }
 
+    /// Waits while the period begins between the last piece and a backup that is ahead of it.
+    private func awaitBeginning(in listed: ArchivedCluster, _ waiting: () -> Void) async throws -> ArchivedCluster {
+        let period: WritePeriod = request.period
+        var cluster = listed
+        var isWaiting = false
+        while period.begins(by: cluster.end), !period.begins(by: cluster.settledEnd),
+            (try? period.base(in: cluster)) == nil
+        {
+            guard describedAt.duration(to: .now) < request.patience else {
+                throw incomplete(after: cluster.settledEnd, isGap: false)
+            }
+            if !isWaiting { waiting() }
+            isWaiting = true
+            try await Task.sleep(for: .milliseconds(200))
+            if let newer = try cluster.grown() { cluster = newer }
+            if let fork = cluster.fork { throw fork.error }
+        }
+        return cluster
+    }
+
     /// Follows the archive until the replay has the cluster's state. Returns false if it has only the whole period.
     private func catchUp(_ history: RecordHistory, _ waiting: () -> Void) async throws -> Bool {
         let replay: ArchiveReplay = history.writes.replay
@@ -104,7 +125,8 @@ package struct UndoPreparation {
             let missed: LogIndex? = dataset.lastErasure.flatMap { $0 > reach.index ? $0 : nil }
             if isEqual, missed == nil, hasCodes || waited >= min(Limits.openPieceTime, request.patience) { return true }
 
-            let isGap: Bool = reach != replay.cluster.end, hasPeriod: Bool = request.period.isOver(at: reach)
+            let isGap: Bool = reach.index < replay.cluster.settledEnd.index
+            let hasPeriod: Bool = request.period.isOver(at: reach)
             let suffices: Bool = hasPeriod && missed == nil
             if isGap || waited >= (suffices ? min(Limits.openPieceTime * 2, request.patience) : request.patience) {
                 guard hasPeriod || isEqual else { throw incomplete(after: reach, isGap: isGap) }

@@ -26,8 +26,11 @@ package struct WriteSearch {
         if isBehind { omissions.append(LiveArchive.lag) }
         var endsEarly: Bool = isBehind || !LiveArchive.isLive(cluster)
         if case .index = period.until { endsEarly = true }
-        if endsEarly, !period.isOver(at: cluster.end) {
-            omissions.append("the archive ends with \(cluster.end.phrase); later writes are not listed")
+        let settled: ArchivePoint = cluster.settledEnd
+        let isBackupAhead: Bool = settled != cluster.end && period.begins(by: cluster.end)
+        let last: ArchivePoint = isBackupAhead ? settled : cluster.end
+        if endsEarly || isBackupAhead, !period.isOver(at: last) {
+            omissions.append("the archive ends with \(last.phrase); later writes are not listed")
         }
         let parts: [ArchivePeriod] = cluster.periods.filter {
             period.begins(by: $0.end) && !period.isOver(at: $0.start)
@@ -52,6 +55,7 @@ package struct WriteSearch {
             omissions.append("the archive begins after \(first.phrase); earlier writes are not listed")
         }
         for gap in cluster.gaps where period.begins(by: gap.end) && !period.isOver(at: gap.start) {
+            guard gap.start.index < settled.index else { continue }
             omissions.append("writes in the gap between \(gap.start.phrase) and \(gap.end.phrase) are not listed")
         }
     }

@@ -27,6 +27,20 @@ import Testing
         #expect(try await archive.plan(period) { try? archive.flush() }.lines() == ["put a old", "put b old"])
     }
 
+    /// - Parameter entriesBefore: in the open piece, before the period.
+    @Test(arguments: [0, 2]) func aBackupAheadOfTheOpenPieceIsNoGap(entriesBefore: Int) async throws {
+        let first: UInt64 = archive.last.next.rawValue
+        for _ in 0..<entriesBefore { try archive.put("b", "right") }
+        let period: WritePeriod = try archive.period { try archive.put("a", "wrong") }
+        try archive.backUp()
+        #expect(try await archive.refusal(period).contains("lacks the end of the period"))
+        let search: WriteSearch = try .init(archive.archived(), dataset: "houses", period: period, in: archive.scratch)
+        #expect(search.omissions.map { $0.description.hasPrefix("the archive ends with") } == [true])
+        // The piece ends at the backup's index, so the archive's end does not move.
+        let plan: UndoPlan = try await archive.plan(period) { _ = try? archive.piece(first...archive.last.rawValue) }
+        #expect(try plan.lines() == ["update a old"])
+    }
+
     @Test func anArchiveThatHasOnlyThePeriodIsNotTakenForCurrent() async throws {
         let period: WritePeriod = try archive.period { try archive.put("a", "wrong") }
         try archive.flush()

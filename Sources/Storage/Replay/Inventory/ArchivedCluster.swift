@@ -24,6 +24,15 @@ package struct ArchivedCluster: Sendable {
     /// The last entry of any file. It is not restorable if a gap precedes it.
     package var end: ArchivePoint { whole.end }
 
+    /// `end`, unless only backups follow a period. Then it is that period's end: a backup can be ahead of the pieces
+    /// that are still open, so what lies between may yet arrive.
+    package var settledEnd: ArchivePoint {
+        let last: LogIndex = lastInPieces
+        return periods.first { $0.end.index >= last }?.end ?? end
+    }
+
+    private var lastInPieces: LogIndex { pieces.lazy.map(\.last).max() ?? LogIndex(0) }
+
     /// What cannot be restored. A gap starts at the end of a period, and ends at the next one or at `end`.
     package var gaps: [ArchivePeriod] {
         guard !periods.isEmpty else { return [whole] }
@@ -54,14 +63,15 @@ package struct ArchivedCluster: Sendable {
         whole = ArchivePeriod(start: periods.first?.start ?? first, end: end ?? first)
     }
 
-    /// The cluster as the folder has it now, if a node has added a piece after `end` or noted a fork; otherwise nil.
+    /// The cluster as the folder has it now, if a node has added a later piece or noted a fork; otherwise nil.
     /// To find that out, it lists only each node's last day.
     package func grown() throws(ReplayError) -> ArchivedCluster? {
         let archive: ArchiveFolder = .init(folder)
+        let known: LogIndex = lastInPieces
         let hasGrown: Bool? = try? archive.nodes(of: id, in: .pieces).contains { node in
             let series: PieceSeries = archive.series(of: node, cluster: id, in: .pieces)
             guard let last = try series.last()?.name.indexes?.upperBound else { return false }
-            return try last > end.index || fork == nil && LostEnd(of: series).map { last <= $0.index } == true
+            return try last > known || fork == nil && LostEnd(of: series).map { last <= $0.index } == true
         }
         // The whole listing reports a folder that cannot be read.
         return hasGrown == false ? nil : try ArchiveInventory(folder: folder, key: key).cluster(id: id)
