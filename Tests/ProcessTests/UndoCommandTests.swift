@@ -132,6 +132,31 @@ import Testing
         #expect(try content() == before)
     }
 
+    @Test func aDeletedFieldComesBackAndLaterWritesStay() throws {
+        try register()
+        _ = try mirror(1...4, name: "old", shift: 0)
+        try kho("node backup n1 old.kho")
+        // As after the field was deleted and applied again.
+        try Files.write((1...4).map { #"{"id":"k\#($0)","name":null}"# + "\n" }.joined(), to: file("null.jsonl"))
+        try kho("import people -f null.jsonl --exact --context owner")
+        try kho("update people k1 so=corrected --context owner")
+        try kho("delete people k2 --yes --context owner")
+        try kho("update people k3 name=newer --context owner")
+
+        let extract = "node extract old.kho --key data/backup.key --dataset people --to old.jsonl"
+        #expect(try kho(extract).errors.contains("takes back later corrections"))
+        try kho(extract + " --fields nmae", status: 65)
+        #expect(try kho(extract + " --fields name").errors.contains("--fill name"))
+        #expect(try json("import people -f old.jsonl --exact --fill name --context owner")["written"] == 2)
+        let expected = """
+            {"id":"k1","so":"corrected","name":"old"}
+            {"id":"k3","so":"s3","name":"newer"}
+            {"id":"k4","so":"s4","name":"old"}
+
+            """
+        #expect(try kho("export people --format jsonl --context owner").output == expected)
+    }
+
     /// One slow sync fails health for 30 s, and a start waits only briefly for the node to see its backup.
     private func waitForHealthyArchive() async throws {
         var output: String = ""

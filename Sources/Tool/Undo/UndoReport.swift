@@ -59,7 +59,7 @@ package struct UndoReport {
             StandardStreams.warn(
                 """
                 field \(field) was deleted, so its values are not restored in \(HumanText.grouped(count)) records; \
-                kho node extract with --at has them
+                kho node extract with --at and --fields has them
                 """)
         }
         for (list, codes) in plan.missingCodes.sorted(by: { $0.key < $1.key }) { announce(codes, of: list) }

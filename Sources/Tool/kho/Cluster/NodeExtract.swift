@@ -29,6 +29,8 @@ extension NodeCommand {
         @Option(help: ArgumentHelp("Dataset code.", valueName: "code"))
         var dataset: String
         @OptionGroup var moment: MomentOptions
+        @Option(help: ArgumentHelp("Fields to write, comma-separated (default: all visible).", valueName: "names"))
+        var fields: String?
         @Option(
             name: .customLong("to"), help: ArgumentHelp("File to write (default: standard output).", valueName: "file"),
             completion: .file())
@@ -101,9 +103,10 @@ extension NodeCommand {
 
         private func write(_ records: BackupRecords, _ format: ExportFormat) throws {
             let dataset = records.dataset
+            let chosen = try chosenFields(of: dataset)
             var writer = RecordWriter(
                 format == .csv ? .csv(CSVDialect(hasByteOrderMark: bom)) : .jsonl,
-                RecordColumns(keyName: dataset.keyName, fields: dataset.schema.fields))
+                RecordColumns(keyName: dataset.keyName, fields: chosen ?? dataset.schema.fields))
             var output = try ExportFile.open(target, nil, resuming: false, isPrivate: true)
             var failure: (any Error)?
             do throws(RestoreError) {
@@ -128,9 +131,34 @@ extension NodeCommand {
             let file = output.isStream ? "FILE" : target ?? "FILE", context = Self.context(of: records)
             let command: Message =
                 "kho import \(dataset.code) -f \(shell: file) --exact --context \(context ?? "OWNER")"
-            StandardStreams.note("to restore them unchanged: \(command.description)")
+            if let chosen {
+                let names = chosen.map(\.name).joined(separator: ",")
+                let filling: Message = "\(command.description) --fill \(shell: names)"
+                StandardStreams.note("to fill these fields and keep later writes: \(filling.description)")
+            } else {
+                StandardStreams.note("to restore them unchanged: \(command.description)")
+            }
             if context == nil { StandardStreams.note("OWNER is the context of a system of agency \(records.owner)") }
+            guard chosen == nil else { return }
             StandardStreams.note("kho cluster verify then shows the content digest \(records.content)")
+            StandardStreams.warn(
+                "that import takes back later corrections and deletions; for a deleted field, extract with --fields")
+        }
+
+        /// The fields that `--fields` names, in the schema's order; nil without the option.
+        private func chosenFields(of dataset: Dataset) throws(CommandError) -> [FieldDefinition]? {
+            guard let fields else { return nil }
+            var ids: [FieldID] = []
+            for name in fields.split(separator: ",", omittingEmptySubsequences: false).map({ $0.trimmed }) {
+                guard let field = dataset.schema.field(named: name) else {
+                    let known = dataset.schema.fields.map(\.name).joined(separator: ", ")
+                    throw .badData(
+                        "dataset \(dataset.code) has no field \"\(name)\"", details: ["its fields: \(known)"],
+                        remedy: "repeat the command with one of these fields")
+                }
+                ids.append(field.id)
+            }
+            return dataset.schema.fields.filter { ids.contains($0.id) }
         }
 
         /// The context that has a certificate of the dataset's owner, if exactly one has.

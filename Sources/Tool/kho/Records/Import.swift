@@ -43,6 +43,11 @@ struct ImportCommand: AsyncParsableCommand {
     var whole = false
     @Flag(help: "Delete the records that are not in the file. Asks for confirmation.")
     var mirror = false
+    @Option(
+        help: ArgumentHelp(
+            "Write only these comma-separated fields, and only where they are null. Add no record.",
+            valueName: "names"))
+    var fill: String?
     @OptionGroup var reading: ReadingArguments
     @Option(help: ArgumentHelp("File format, if it should not be detected from the content.", visibility: .hidden))
     var format: FileFormat?
@@ -62,6 +67,9 @@ struct ImportCommand: AsyncParsableCommand {
         guard !mirror || !resume else { throw ValidationError("--mirror compares the whole file: start it again without --resume") }
         guard !mirror || !reading.exact || file != "-" else { throw ValidationError("--mirror with --exact needs a file: the standard input cannot be read twice") }
         guard removeAtMost == nil || mirror else { throw ValidationError("--remove-at-most belongs to --mirror") }
+        guard fill == nil || !(resume || whole || mirror) else {
+            throw ValidationError("--fill cannot be combined with --resume, --whole or --mirror")
+        }
     }
 
     func run() async throws {
@@ -82,7 +90,8 @@ struct ImportCommand: AsyncParsableCommand {
         state.options.format = format
         state.isWhole = whole
         state.isMirror = mirror
-        let statePath = try place(of: &state, isRegular: fingerprint != nil)
+        // A resumption would not know of --fill, and a repetition skips what is filled.
+        let statePath = try place(of: &state, isRegular: fingerprint != nil && fill == nil)
         if statePath != nil {
             try state.bind(to: dataset.id, in: try await cluster(of: client))
             if resume { tellOfResumption(state) }
@@ -95,9 +104,15 @@ struct ImportCommand: AsyncParsableCommand {
         var options = ImportOptions()
         (options.batchRecords, options.concurrency, options.timeout) = (batch, concurrency, transfer.timeout.duration)
         (options.isDryRun, options.isWhole) = (dryRun, state.isWhole)
+        let filling = try await self.filling(input, of: dataset, by: client)
+        var rows: any RecordSource = input.records
+        if let filling {
+            rows = filling
+            options.plannedWrite = filling.plannedWrite
+        }
         let files = try ImportFiles(state, at: statePath, rejects: rejects)
         let bar = ImportBar(lines: input.lastLine, from: state.progress.line)
-        let importer = Importer(input.records, into: dataset, by: client, from: state.progress, options, journal: files, tell: bar.update)
+        let importer = Importer(rows, into: dataset, by: client, from: state.progress, options, journal: files, tell: bar.update)
         var summary: ImportSummary
         do throws(ImportFailure) {
             summary = try await importer.run(mirror: removal?.plan)
@@ -109,11 +124,30 @@ struct ImportCommand: AsyncParsableCommand {
         bar.finish()
         if let statePath { unlink(statePath) }
         tell(summary.rejects, summary.progress.rejected)
+        if let skipped = filling?.skipped, skipped > 0 {
+            StandardStreams.note("records of the file that are absent or need no value: \(HumanText.grouped(skipped))")
+        }
         let removed = try await removal?.finish(&summary, isDryRun: dryRun)
         if summary.duplicates > 0 { tellWayPastDuplicates(dataset) }
         if dryRun { tellUnchecked(dataset) }
         report(summary, dataset, input, removal, removed)
         if summary.progress.rejected > 0 { throw ExitCode(ExitStatus.badData.rawValue) }
+    }
+
+    /// Nil without `--fill`.
+    private func filling(
+        _ input: OpenedFile, of dataset: DatasetDescription, by client: KhoClient
+    ) async throws(CommandError) -> FieldFilling? {
+        guard let fill else { return nil }
+        var fields: [FieldID] = []
+        for name in fill.split(separator: ",", omittingEmptySubsequences: false) {
+            let field = try dataset.field(named: name.trimmed).id
+            if !fields.contains(field) { fields.append(field) }
+        }
+        do throws(KhoError) {
+            return try await FieldFilling.scan(
+                fields, of: dataset.id, by: client, timeout: transfer.timeout.duration, for: input.records)
+        } catch { throw CommandError(error) }
     }
 
     // MARK: State

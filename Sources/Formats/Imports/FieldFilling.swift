@@ -1,0 +1,65 @@
+import Core
+import Inference
+import KhoClient
+import Tabular
+
+/// The records of a file, cut down to the values that fill empty fields of existing records. So a field that was
+/// deleted gets its values back, and later writes and deletions stay. Owned by one task.
+package final class FieldFilling: RecordSource {
+    /// A record in which a field to fill was null when it was scanned.
+    struct Target: Sendable {
+        let modifiedAt: LogIndex
+        let emptyFields: [FieldID]
+    }
+
+    /// Records of the file that were passed over so far, since they are absent or there is nothing to fill.
+    package private(set) var skipped: Int = 0
+    private let rows: any RecordSource
+    private let dataset: DatasetID
+    private let targets: [[UInt8]: Target]
+
+    init(_ rows: any RecordSource, dataset: DatasetID, targets: [[UInt8]: Target]) {
+        self.rows = rows
+        self.dataset = dataset
+        self.targets = targets
+    }
+
+    /// Scans the fields, and keeps the key of each record that lacks a value in memory.
+    package static func scan(
+        _ fields: [FieldID], of dataset: DatasetID, by client: KhoClient, timeout: Duration, for rows: any RecordSource
+    ) async throws(KhoError) -> FieldFilling {
+        var targets: [[UInt8]: Target] = [:]
+        for try await record in client.scan(dataset, Selection(), ReadOptions(fields: fields, deadline: timeout)) {
+            guard let modifiedAt = record.modifiedAt else { throw KhoError.invalid(needsAll) }
+            let empty = fields.filter { (record[$0] ?? Value.null) == Value.null }
+            if !empty.isEmpty { targets[record.key] = Target(modifiedAt: modifiedAt, emptyFields: empty) }
+        }
+        return FieldFilling(rows, dataset: dataset, targets: targets)
+    }
+
+    private static let needsAll: String = "only a caller that sees every field of every record can fill a field"
+
+    /// For `ImportOptions.plannedWrite`: an update whose condition protects what was written after the scan.
+    package var plannedWrite: @Sendable (MappedRecord) -> WriteOperation {
+        let dataset = self.dataset
+        let targets = self.targets
+        return { record in
+            WriteOperation(
+                kind: .update, dataset: dataset, key: record.key,
+                condition: .modifiedAt(targets[record.key]?.modifiedAt ?? LogIndex(0)),
+                fields: record.values.map { WriteOperation.Field($0.0, $0.1) })
+        }
+    }
+
+    /// The next line that is rejected or has a value to fill in.
+    package func next() throws(FileRefusal) -> (line: Int, outcome: RecordMapping.Outcome)? {
+        while let row = try rows.next() {
+            guard case .record(var record) = row.outcome else { return row }
+            let empty = targets[record.key]?.emptyFields ?? []
+            record.values.removeAll { !empty.contains($0.0) || $0.1 == Value.null }
+            if !record.values.isEmpty { return (row.line, .record(record)) }
+            skipped += 1
+        }
+        return nil
+    }
+}
