@@ -39,6 +39,8 @@ struct ImportCommand: AsyncParsableCommand {
     var rejects: String?
     @Flag(help: "Resume an interrupted import of this file.")
     var resume = false
+    @Flag(help: "With --resume: go on even if records of the earlier lines were changed or deleted since.")
+    var keepChanges: Bool = false
     @Flag(help: "Set the fields that are not in the file to null.")
     var whole = false
     @Flag(help: "Delete the records that are not in the file. Asks for confirmation.")
@@ -67,6 +69,7 @@ struct ImportCommand: AsyncParsableCommand {
         guard !mirror || !resume else { throw ValidationError("--mirror compares the whole file: start it again without --resume") }
         guard !mirror || !reading.exact || file != "-" else { throw ValidationError("--mirror with --exact needs a file: the standard input cannot be read twice") }
         guard removeAtMost == nil || mirror else { throw ValidationError("--remove-at-most belongs to --mirror") }
+        guard !keepChanges || resume else { throw ValidationError("--keep-changes belongs to --resume") }
         guard fill == nil || !(resume || whole || mirror) else {
             throw ValidationError("--fill cannot be combined with --resume, --whole or --mirror")
         }
@@ -94,7 +97,7 @@ struct ImportCommand: AsyncParsableCommand {
         let statePath = try place(of: &state, isRegular: fingerprint != nil && fill == nil)
         if statePath != nil {
             try state.bind(to: dataset.id, in: try await cluster(of: client))
-            if resume { tellOfResumption(state) }
+            if resume { try await checkResumption(state, of: dataset, by: client) }
         }
 
         let input = try await OpenedFile.at(file, state, dataset, client, needsKeys: mirror)
@@ -215,13 +218,26 @@ struct ImportCommand: AsyncParsableCommand {
 
     private static let groupsMax = 10
 
-    /// A writer may have no right to read, so the import cannot check that the settled records are still there.
-    private func tellOfResumption(_ state: ImportState) {
+    /// Refuses if the settled records are no longer as they were written, and warns if the writer may not know.
+    private func checkResumption(
+        _ state: ImportState, of dataset: DatasetDescription, by client: KhoClient
+    ) async throws(CommandError) {
+        var changed: Int? = 0
+        if state.progress.written > 0, !keepChanges {
+            changed = try await ResumptionCheck.changedRecords(
+                of: file, state, dataset, client, timeout: transfer.timeout.duration)
+        }
+        if let changed, changed > 0 {
+            let count = HumanText.grouped(changed)
+            throw .badData(
+                "records of the earlier lines that were undone, changed or deleted since: \(count)",
+                remedy: "repeat the command without --resume to write them again, or with --keep-changes to leave them")
+        }
         if state.isMirror {
             StandardStreams.warn("--resume removes no records: repeat the command with --mirror afterwards")
         }
         StandardStreams.note("continuing after line \(HumanText.grouped(state.progress.line))")
-        guard state.progress.written > 0 else { return }
+        guard changed == nil else { return }
         StandardStreams.warn("if the earlier lines' records were undone or deleted since, import again without --resume")
     }
 
