@@ -119,7 +119,11 @@ package final class Importer {
                 guard let outcome = await group.next() else { break }
                 underWay -= 1
                 if outcome.failure == .outcomeUnknown { hasUnknownOutcome = true }
-                if let first = outcome.firstIndex { progress.noteWrite(at: first) }
+                // Also of a batch that is never settled, since an undo must cover it.
+                if let first = outcome.firstIndex {
+                    progress.noteWrite(at: first)
+                    progress.noteWrite(at: outcome.index)
+                }
                 take(outcome)
             }
         }

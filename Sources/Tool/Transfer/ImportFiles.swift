@@ -12,6 +12,8 @@ import Inference
 package final class ImportFiles: ImportJournal {
     /// Why the list could not be written. Nothing is saved after that.
     package private(set) var failure: CommandError?
+    /// As of the last `save`, even if that failed.
+    package let indexes: ImportIndexes = ImportIndexes()
     private var state: ImportState
     private let statePath: String?
     private let rejectsPath: String?
@@ -21,6 +23,7 @@ package final class ImportFiles: ImportJournal {
     /// - Parameter state: a new one, or that of an interrupted import, whose list is continued if it is still there.
     package init(_ state: ImportState, at statePath: String?, rejects path: String?) throws(CommandError) {
         (self.state, self.statePath, rejectsPath) = (state, statePath, path)
+        indexes.note(state.progress)
         guard let path, state.rejectsBytes > 0 else { return }
         // An import that was killed has left the part.
         let begun = [OutputFile.part(of: path), path].first {
@@ -48,6 +51,7 @@ package final class ImportFiles: ImportJournal {
 
     /// Syncs the list, and then saves the state.
     package func save(_ progress: ImportProgress, isLast: Bool) throws(FileError) {
+        indexes.note(progress)
         try withList { path throws(CommandError) in
             guard let list, isLast || listBytes != state.rejectsBytes else { return }
             guard isLast else { return try list.sync() }

@@ -13,11 +13,12 @@ final class Interruption: Sendable {
 
     /// Takes the signals from now on, except those that the process was started to ignore.
     ///
-    /// - Parameter cleaning: called once, by `cleanUp` or before a signal ends the process.
-    init(cleaning: @escaping @Sendable () -> Void) {
+    /// - Parameters:
+    ///   - ignoresWriteSignals: a write fails instead of ending the process, so that the command can clean up.
+    ///   - cleaning: called once, by `cleanUp` or before a signal ends the process.
+    init(ignoresWriteSignals: Bool = true, cleaning: @escaping @Sendable () -> Void) {
         self.cleaning = cleaning
-        // A write is to fail instead, so that the command can clean up.
-        for number in [SIGPIPE, SIGXFSZ] { signal(number, SIG_IGN) }
+        for number in [SIGPIPE, SIGXFSZ] where ignoresWriteSignals { signal(number, SIG_IGN) }
         for number in [SIGINT, SIGTERM, SIGHUP] {
             let before = signal(number, SIG_IGN)
             if unsafeBitCast(before, to: Int.self) == unsafeBitCast(SIG_IGN, to: Int.self) { continue }

@@ -50,6 +50,20 @@ import Testing
         #expect(try [path, path + ".old"].map(FileAccess.bytes) == [Self.list(3), records])
     }
 
+    @Test func theLastIndexIsNamedOnlyIfNoBatchIsInFlight() throws {
+        let files = try ImportFiles(fresh, at: nil, rejects: nil)
+        #expect(files.indexes.sentence(isComplete: true) == nil)
+        var progress = ImportProgress()
+        progress.noteWrite(at: LogIndex(1_200))
+        progress.noteWrite(at: LogIndex(1_234))
+        try files.save(progress, isLast: true)
+        let complete = try #require(files.indexes.sentence(isComplete: true)).description
+        let open = try #require(files.indexes.sentence(isComplete: false)).description
+        #expect(complete.hasSuffix("1200 through 1234"))
+        #expect(open.contains("1200"))
+        #expect(!open.contains("1234"))
+    }
+
     @Test func noProgressIsSavedAfterARejectIsLost() throws {
         let files = try ImportFiles(fresh, at: statePath, rejects: "/dev/full")
         #expect(throws: FileError.self) { try files.write([Self.reject(2)]) }

@@ -116,12 +116,17 @@ struct ImportCommand: AsyncParsableCommand {
         let files = try ImportFiles(state, at: statePath, rejects: rejects)
         let bar = ImportBar(lines: input.lastLine, from: state.progress.line)
         let importer = Importer(rows, into: dataset, by: client, from: state.progress, options, journal: files, tell: bar.update)
+        files.indexes.tellOnSignal()
         var summary: ImportSummary
         do throws(ImportFailure) {
             summary = try await importer.run(mirror: removal?.plan)
         } catch {
             bar.finish()
-            throw interrupted(error, statePath, files, isKnown: !importer.hasUnknownOutcome)
+            var failure = interrupted(error, statePath, files, isKnown: !importer.hasUnknownOutcome)
+            if let indexes = files.indexes.sentence(isComplete: !importer.hasUnknownOutcome) {
+                failure.details.append(indexes)
+            }
+            throw failure
         }
         if let lastLine = input.lastLine { bar.update(lastLine) }
         bar.finish()
