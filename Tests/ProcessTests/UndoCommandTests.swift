@@ -145,6 +145,9 @@ import Testing
 
         let extract = "node extract old.kho --key data/backup.key --dataset people --to old.jsonl"
         #expect(try kho(extract).errors.contains("takes back later corrections"))
+        try kho(extract + " --definition people.yaml")
+        try kho("diff -f people.yaml")
+        try kho(extract + " --definition people.yaml", status: 64)
         try kho(extract + " --fields nmae", status: 65)
         #expect(try kho(extract + " --fields name").errors.contains("--fill name"))
         #expect(try json("import people -f old.jsonl --exact --fill name --context owner")["written"] == 2)

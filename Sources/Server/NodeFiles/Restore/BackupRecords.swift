@@ -41,6 +41,11 @@ package struct BackupRecords {
         (try? Self.reading(store) { view throws(StoreError) in view.catalogue.agency(dataset.owner)?.code }) ?? ""
     }
 
+    /// The dataset as `kho apply` takes it.
+    package func definition() throws(RestoreError) -> Document {
+        try Self.reading(store) { view throws(StoreError) in view.catalogue.document(of: dataset) }
+    }
+
     /// The cluster's name.
     package var cluster: String {
         (try? Self.reading(store) { view throws(StoreError) in view.catalogue.clusterName }) ?? ""

@@ -35,6 +35,10 @@ extension NodeCommand {
             name: .customLong("to"), help: ArgumentHelp("File to write (default: standard output).", valueName: "file"),
             completion: .file())
         var target: String?
+        @Option(
+            help: ArgumentHelp("Also write the dataset's definition to this new file.", valueName: "file"),
+            completion: .file())
+        var definition: String?
         @Option(help: "File format (default: by the file's name, else jsonl).")
         var format: ExportFormat?
         @Flag(help: "Write CSV for a spreadsheet: add a byte order mark, and escape formulas.")
@@ -51,6 +55,9 @@ extension NodeCommand {
             }
             guard !bom || format == .csv else { throw CommandError.usage("--bom is for CSV", remedy: "--format csv") }
             try ProtectedFiles.check(target, inputs: [sealed.file, sealed.key])
+            if let definition, FileAccess.exists(definition) || definition == target {
+                throw CommandError.usage("--definition needs a new file of its own", remedy: "another file name")
+            }
             if try moment.isArchive(sealed.file) { return try extractFromArchive(format) }
             let (file, key) = try sealed.open()
             let folder: ArchiveScratch = try scratch.make(for: file)
@@ -128,6 +135,7 @@ extension NodeCommand {
             CSVOutput.warn(ofFormulas: writer.formulas)
             let count = HumanText.grouped(output.records)
             StandardStreams.note(target.map { "\(count) records in \($0)" } ?? "\(count) records")
+            if let definition { try writeDefinition(of: records, to: definition) }
             let file = output.isStream ? "FILE" : target ?? "FILE", context = Self.context(of: records)
             let command: Message =
                 "kho import \(dataset.code) -f \(shell: file) --exact --context \(context ?? "OWNER")"
@@ -143,6 +151,19 @@ extension NodeCommand {
             StandardStreams.note("kho cluster verify then shows the content digest \(records.content)")
             StandardStreams.warn(
                 "that import takes back later corrections and deletions; for a deleted field, extract with --fields")
+        }
+
+        private func writeDefinition(of records: BackupRecords, to path: String) throws {
+            let document: Document
+            do throws(RestoreError) { document = try records.definition() } catch {
+                throw NodeCommand.failure(error, sealed, check: false)
+            }
+            do throws(FileError) {
+                try FileAccess.create(path, Array(YAMLWriter.text(document).utf8), mode: 0o640)
+            } catch { throw CommandError.file(error) }
+            let command: Message = "kho apply -f \(shell: path)"
+            StandardStreams.note(
+                "check the class and the sensitivities, which are those of that moment, and run \(command.description)")
         }
 
         /// The fields that `--fields` names, in the schema's order; nil without the option.
