@@ -62,16 +62,7 @@ package struct WriteSearch {
 
     /// The runs as a table.
     package var report: Report {
-        let rows: [Document] = runs.all.map { run in
-            [
-                "firstTime": .string(TimestampText.write(run.first.time.milliseconds)),
-                "lastTime": .string(TimestampText.write(run.last.time.milliseconds)),
-                "firstIndex": .int(Int64(run.first.index.rawValue)), "lastIndex": .int(Int64(run.last.index.rawValue)),
-                "principal": .string(run.principal), "puts": .int(Int64(run.puts)),
-                "updates": .int(Int64(run.updates)), "deletions": .int(Int64(run.deletions)),
-                "erasures": .int(Int64(run.erasures)),
-            ]
-        }
+        let rows: [Document] = runs.all.map { Self.row(of: $0) }
         return Report(
             schema: "kho.archive.writes/1",
             body: [
@@ -79,12 +70,26 @@ package struct WriteSearch {
                 "endIndex": .int(Int64(cluster.end.index.rawValue)),
                 "endTime": .string(TimestampText.write(cluster.end.time.milliseconds)),
                 "complete": .bool(omissions.isEmpty), "runs": .array(rows),
-            ], rows: "runs",
-            columns: [
-                .init("FIRST TIME", "firstTime"), .init("LAST TIME", "lastTime"), .init("FIRST INDEX", "firstIndex"),
-                .init("LAST INDEX", "lastIndex"), .init("PRINCIPAL", "principal"), .init("PUTS", "puts", .count),
-                .init("UPDATES", "updates", .count), .init("DELETIONS", "deletions", .count),
-                .init("ERASURES", "erasures", .count),
-            ], heading: cluster.line.description)
+            ], rows: "runs", columns: Self.columns, heading: cluster.line.description)
+    }
+
+    static func row(of run: WriteRuns.Run) -> Document {
+        [
+            "firstTime": .string(TimestampText.write(run.first.time.milliseconds)),
+            "lastTime": .string(TimestampText.write(run.last.time.milliseconds)),
+            "firstIndex": .int(Int64(run.first.index.rawValue)), "lastIndex": .int(Int64(run.last.index.rawValue)),
+            "principal": .string(run.principal), "puts": .int(Int64(run.puts)),
+            "updates": .int(Int64(run.updates)), "deletions": .int(Int64(run.deletions)),
+            "erasures": .int(Int64(run.erasures)),
+        ]
+    }
+
+    static var columns: [Table.Column] {
+        [
+            .init("FIRST TIME", "firstTime"), .init("LAST TIME", "lastTime"), .init("FIRST INDEX", "firstIndex"),
+            .init("LAST INDEX", "lastIndex"), .init("PRINCIPAL", "principal"), .init("PUTS", "puts", .count),
+            .init("UPDATES", "updates", .count), .init("DELETIONS", "deletions", .count),
+            .init("ERASURES", "erasures", .count),
+        ]
     }
 }

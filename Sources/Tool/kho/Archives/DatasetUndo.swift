@@ -18,6 +18,8 @@ struct DatasetUndo: AsyncParsableCommand {
             Needs the archive, the backup key and a certificate of the dataset's owner. kho import and kho archive \
             writes print the log indexes. Without --until, the whole dataset returns to the moment before --since.
 
+            Without --since, it lists the runs of writes of the last 24 hours, and asks which one to undo.
+
             Asks for confirmation. An interrupted undo can be repeated. The exit status is 2 if any record is not \
             undone, because it was written later or is refused.
             """)
@@ -25,7 +27,7 @@ struct DatasetUndo: AsyncParsableCommand {
     @Argument(help: "Dataset code.")
     var dataset: String
     @Option(help: ArgumentHelp("Log index or time of the first write.", valueName: "moment"))
-    var since: String
+    var since: String?
     @Option(help: ArgumentHelp("Log index or time of the last write (default: now).", valueName: "moment"))
     var until: String?
     @Option(help: ArgumentHelp("Undo only the writes of this principal.", valueName: "AGENCY/SYSTEM"))
@@ -56,9 +58,8 @@ struct DatasetUndo: AsyncParsableCommand {
 
     func run() async throws {
         try DisclosureCommand.refuseRepeats(of: ["--since", "--until", "--by"])
-        let period = try WritePeriod(since: since, until: until)
-        period.tell()
-        let request = UndoRequest(period, by: by, patience: timeout.duration, trustsArchive: trustArchive)
+        let period = try givenPeriod()
+        period?.tell()
         let reach: Reach = .init(
             endpoints: ReachOptions.split(endpoints), certificate: identity.cert, key: identity.certKey,
             ca: identity.ca)
@@ -71,6 +72,7 @@ struct DatasetUndo: AsyncParsableCommand {
         let client: KhoClient = try await access.client(toWrite: true, waitsForLeader: true)
         defer { client.close() }
 
+        let request = try await self.request(for: period, from: inventory, by: client, scratch: scratch.path)
         let plan: UndoPlan = try await UndoPreparation(request, of: dataset, by: client, from: inventory)
             .plan(in: scratch.path) { StandardStreams.note("waiting for the archive to get the last writes") }
         // The question may stay open for long. The plan's old records are in a file without a name.
@@ -87,6 +89,26 @@ struct DatasetUndo: AsyncParsableCommand {
         if let list { try UndoReject.write(left, to: list) }
         if let outcome { report.conclude(outcome) }
         if !left.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
+    }
+
+    /// Nil if a person is to choose a run.
+    private func givenPeriod() throws(CommandError) -> WritePeriod? {
+        if let since { return try WritePeriod(since: since, until: until) }
+        guard until == nil, Confirmation.isPossible else {
+            throw .usage("--since is needed with --until, and without a terminal", remedy: RunChoice.sinceAdvice)
+        }
+        return nil
+    }
+
+    private func request(
+        for period: WritePeriod?, from inventory: ArchiveInventory, by client: KhoClient, scratch: String
+    ) async throws -> UndoRequest {
+        if let period { return UndoRequest(period, by: by, patience: timeout.duration, trustsArchive: trustArchive) }
+        let id: ClusterID
+        do throws(KhoError) { id = try await client.identity().clusterID } catch { throw CommandError(error) }
+        let run = try await RunChoice.ask(of: dataset, by: by, cluster: id, in: inventory, scratch: scratch)
+        run.period.tell()
+        return UndoRequest(run.period, by: run.writer, patience: timeout.duration, trustsArchive: trustArchive)
     }
 
     private func confirm(_ count: Int) throws(CommandError) {
