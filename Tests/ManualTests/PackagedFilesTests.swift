@@ -36,6 +36,14 @@ import Testing
         }
     }
 
+    /// With `nofail` alone, systemd never mounts a volume that is unlocked after 90 s.
+    @Test func theManualsMountsWaitForTheirVolume() throws {
+        let page = try Files.text(try Manual.shared.get().root.path + "/docs/operating/encryption.md")
+        let mounts = page.split(separator: "\n").filter { $0.hasPrefix("echo '/dev/mapper/") }
+        #expect(mounts.count == 2)
+        for line in mounts { #expect(line.contains(",x-systemd.device-timeout=0 "), "\(line)") }
+    }
+
     /// As they are, and with every key that is commented out.
     @Test func theProgramsAcceptTheExamples() throws {
         let folder = try TemporaryFolder(prefix: "kho-examples")
