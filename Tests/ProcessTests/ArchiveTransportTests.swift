@@ -117,6 +117,34 @@ extension ProcessTests {
         }
     }
 
+    /// A stand-in for rclone notes its arguments.
+    @Test func aChangedNoteWaitsAndNoUploadIsCheckedByItsVersion() async throws {
+        let folder: TemporaryFolder = try TemporaryFolder(prefix: "kho-ends")
+        defer { folder.remove() }
+        let (ends, log): (String, String) = (folder.path + "/ends/pieces/c", folder.path + "/calls")
+        try FileAccess.makeFolders(ends)
+        try FileAccess.create(folder.path + "/rclone", Array("#!/bin/sh\necho \"$*\" >>\(log)\n".utf8), mode: 0o755)
+        func calls(for node: String) -> [Substring] {
+            ((try? Files.text(log)) ?? "").split(separator: "\n").filter { $0.hasSuffix("/" + node) }
+        }
+        try Files.write("1", to: ends + "/n1")
+        let sender: ChildProcess = try .init(
+            Self.transport, ["send"],
+            environment: ["KHO_ARCHIVE_FOLDER": folder.path, "KHO_ARCHIVE_TO": "far:kho"]
+                .merging(["PATH": folder.path + ":/usr/bin:/bin"]) { $1 }, output: log + ".out", errors: log + ".out")
+        defer {
+            sender.signal(SIGTERM)
+            _ = sender.wait(atMostMilliseconds: 10_000)
+            sender.destroy()
+        }
+        try await wait(for: "the first note", seconds: 20) { !calls(for: "n1").isEmpty }
+        // A round takes the notes in the order of their names.
+        for node in ["n1", "n2"] { try Files.write("2", to: ends + "/" + node) }
+        try await wait(for: "the next round", seconds: 20) { !calls(for: "n2").isEmpty }
+        #expect(calls(for: "n1").count == 1)
+        #expect(calls(for: "n1").first?.contains("--s3-no-head") == true)
+    }
+
     @Test(
         .enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"),
         arguments: [("", "whole"), ("who", "whole"), ("why", "why"), ("wholesome", "wholesome")])
