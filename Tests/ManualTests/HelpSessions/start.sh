@@ -99,6 +99,8 @@ examples 'archive list'
 examples 'archive writes'
 examples 'archive verify'
 examples 'archive logs'
+examples 'archive policy'
+examples 'archive lifecycle'
 examples delete
 examples 'dataset undo'
 examples 'dataset delete'

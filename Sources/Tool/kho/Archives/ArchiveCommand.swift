@@ -4,5 +4,5 @@ import ArgumentParser
 struct ArchiveCommand: ParsableCommand {
     static let configuration: CommandConfiguration = .init(
         commandName: "archive", abstract: "Read the archive of backups and the log.",
-        subcommands: [List.self, Writes.self, Verify.self, Logs.self])
+        subcommands: [List.self, Writes.self, Verify.self, Logs.self, Policy.self, Lifecycle.self])
 }

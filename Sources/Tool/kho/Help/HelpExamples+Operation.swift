@@ -76,6 +76,8 @@ extension HelpExamples {
         "archive writes": "kho archive writes --dataset shops --since 7d",
         "archive verify": "kho archive verify kho-data/archive --backup-key kho-data/backup.key",
         "archive logs": "kho archive logs --to logs",
+        "archive policy": "kho archive policy kho-archive",
+        "archive lifecycle": "kho archive lifecycle kho-data/n1.toml kho-data/q1.toml",
         "disclosure search": """
         kho disclosure search --dataset shops --key 1
         kho disclosure search --consumer other-agency --since 2026-12-01 -o json
