@@ -167,6 +167,28 @@ import Testing
         }
     }
 
+    /// A link to itself is listed and cannot be opened, like a file in the mount of a store that is down.
+    @Test func aFileForWhichTheStoreDoesNotAnswerIsNotLost() throws {
+        for path in pieces + lines + backups {
+            rename(path, archive.scratch + "/aside")
+            symlink(path, path)
+            let error: CommandError? = #expect(throws: CommandError.self, "\(path)") { try drill() }
+            #expect(error?.status == .unreachable, "\(path)")
+            rename(archive.scratch + "/aside", path)
+        }
+    }
+
+    @Test func aCopyThatCannotBeListedDiffersFromAnEmptyOne() throws {
+        let far = archive.scratch + "/far"
+        try FileAccess.makeFolders(far)
+        let local = try LocalDrill(node: "n1", settings, copy: far, key: archive.key, now: archive.now)
+        let empty: CommandError? = #expect(throws: CommandError.self) { try local.checkPieces() }
+        #expect(empty?.status == .checkFailed)
+        symlink(far + "/pieces", far + "/pieces")
+        let silent: CommandError? = #expect(throws: CommandError.self) { try local.checkPieces() }
+        #expect(silent?.status == .unreachable)
+    }
+
     @Test func eachOldChangedPieceFails() throws {
         _ = try addDays(5)
         for path in pieces + lines {

@@ -8,6 +8,8 @@ struct Loss: Sendable {
     /// The same in every drill, wherever the archive is mounted and in any language.
     let id: String
     let message: Message
+    /// Whether the store has only failed to answer for the file.
+    var isUnanswered: Bool = false
 }
 
 /// What `kho archive verify --accept-loss` has found: the file `nodes/NODE/losses`.

@@ -60,14 +60,20 @@ package struct ArchiveDrill {
     /// Throws unless the drill passes. `scratch` holds one state at a time.
     package mutating func run(in scratch: String, now: Int64 = WallClock.now()) throws(CommandError) {
         if let fork = cluster.fork { throw fork.error }
-        try local?.checkBackups(of: cluster)
+        do throws(CommandError) { try local?.checkBackups(of: cluster) } catch {
+            try requireAnswers(inventory.faults.map(files.loss))
+            throw error
+        }
         files.run(now: now)
         warnings += files.warnings
+        try requireAnswers(files.losses)
         do throws(ReplayError) { try replay(in: scratch, now: now) } catch {
+            if case .damaged(let fault, _) = error { try requireAnswers([files.loss(fault)]) }
             let failure: CommandError = CommandError(error)
             guard failure.status == .checkFailed else { throw failure }
             faults += [failure.message] + failure.details
         }
+        try requireAnswers(losses + logs.losses)
         for (loss, since) in logs.lacks {
             let isOnItsWay: Bool = abs(now - since.milliseconds) <= Self.lagMillisecondsMax && !acceptsLosses
             if isOnItsWay { warnings.append(loss.message) } else { losses.append(loss) }
@@ -88,6 +94,15 @@ package struct ArchiveDrill {
             throw .checkFailed(
                 "the archive has nothing to compare: it ends with \(cluster.end.phrase)",
                 remedy: "repeat the command in two minutes; if it fails again, see kho cluster health")
+        }
+    }
+
+    /// Throws if the store has not answered for one of these files, which then is neither lost nor accepted as lost.
+    /// In a folder that is the final place, such a file is lost.
+    private func requireAnswers(_ found: [Loss]) throws(CommandError) {
+        let silent = found.filter { $0.isUnanswered && !accepted.ids.contains($0.id) }
+        guard silent.isEmpty || local?.hasOutbox == false else {
+            throw .unanswered(inventory.folder, details: silent.map { $0.message })
         }
     }
 

@@ -13,7 +13,7 @@ package struct LocalDrill {
     package let stored: StoredFiles
     private let copy: ArchiveFolder
     private let began: Int64
-    private let hasOutbox: Bool
+    let hasOutbox: Bool
 
     /// The pieces in the node's own folder.
     var series: PieceSeries { stored.folder.series(of: stored.node, cluster: stored.cluster, in: .pieces) }
@@ -42,12 +42,18 @@ package struct LocalDrill {
 
     /// Throws unless the copy has every stored piece, by name and size.
     package func checkPieces() throws(CommandError) {
-        let absent: [PiecePath] = stored.pieces.filter { piece in
-            let bytes: Int? = Self.status(copy.path(of: piece))?.st_size
+        var absent: [String] = []
+        for piece in stored.pieces {
+            let path = copy.path(of: piece)
+            let bytes: Int? = Self.status(path)?.st_size
             // The node may have let it expire meanwhile.
-            return Self.status(stored.folder.path(of: piece)).map { $0.st_size != bytes } ?? false
+            guard let own = Self.status(stored.folder.path(of: piece)), own.st_size != bytes else { continue }
+            guard bytes != nil || FileAccess.isMissing(path) else {
+                throw .unanswered(copy.path, details: [Message.verbatim(path)])
+            }
+            absent.append(piece.description)
         }
-        try refuse(absent.map(\.description))
+        try refuse(absent)
     }
 
     /// Throws unless the copy has the last two stored backups.

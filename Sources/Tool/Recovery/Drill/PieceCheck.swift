@@ -37,7 +37,8 @@ struct PieceCheck {
     }
 
     func loss(_ fault: ArchiveFault) -> Loss {
-        Loss(id: String(fault.path.dropFirst(inventory.folder.count + 1)), message: fault.sentence)
+        let id = String(fault.path.dropFirst(inventory.folder.count + 1))
+        return Loss(id: id, message: fault.sentence, isUnanswered: fault.isUnanswered)
     }
 
     /// Whether the file has gone since it was listed. A mount still shows its name then.

@@ -69,6 +69,9 @@ extension ArchiveCommand {
             try own?.checkPieces()
             let inventory: ArchiveInventory
             do throws(ReplayError) { inventory = try ArchiveInventory(folder: path, key: key) } catch {
+                if case .damaged(let fault, _) = error, fault.isUnanswered {
+                    throw CommandError.unanswered(path, details: [fault.sentence])
+                }
                 var failure: CommandError = CommandError(error)
                 if case .empty = error { failure = .checkFailed(failure.message, remedy: failure.remedy) }
                 throw failure
