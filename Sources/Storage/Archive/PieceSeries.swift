@@ -10,6 +10,9 @@ package struct PieceSeries: Sendable {
     /// Its folder, relative to the archive's.
     var path: String { "\(tree.rawValue)/\(cluster)/\(node)" }
 
+    /// The folder of a day, relative to the archive's.
+    package func dayPath(_ day: LocalDay) -> String { path + "/" + day.folderName }
+
     /// The days that have a folder, the oldest first. A folder may be empty.
     package func days() throws(DiskError) -> [LocalDay] {
         try folder.names(in: path).compactMap(LocalDay.init(folderName:))

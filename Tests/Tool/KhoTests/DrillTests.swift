@@ -78,18 +78,43 @@ import Testing
     }
 
     private func drill(
-        after milliseconds: Int64 = 3_600_000, isLocal: Bool = false, accepts: Bool = false
+        after milliseconds: Int64 = 3_600_000, isLocal: Bool = false, accepts: Bool = false, days: DrillDays = .all
     ) throws -> ArchiveDrill {
         let now: Int64 = archive.now + milliseconds
         let local: LocalDrill? =
             isLocal ? try LocalDrill(node: "n1", settings, copy: archive.folder, key: archive.key, now: now) : nil
-        let inventory: ArchiveInventory = try ArchiveInventory(folder: archive.folder, key: archive.key)
+        let inventory = try ArchiveInventory(folder: archive.folder, key: archive.key, skipping: days.skippedFolders)
         var drill: ArchiveDrill = ArchiveDrill(
             try inventory.cluster(), of: inventory, key: archive.key, ends: NotedEnds(in: archive.folder, now: now),
-            local: local, acceptsLosses: accepts)
+            local: local, acceptsLosses: accepts, days: days)
         try drill.run(in: archive.scratch, now: now)
         try local?.note(drill)
         return drill
+    }
+
+    /// The last three days, and the older day of this number.
+    private func recentDays(and choice: Int) throws -> DrillDays {
+        let since = LocalDay(at: archive.now - 2 * 86_400_000)
+        return try DrillDays(since: since, in: ArchiveFolder(archive.folder), choice: choice)
+    }
+
+    /// Adds two daily backups with the timer's names, and empties n1's outbox. Returns the folder of a far copy.
+    private func storeTwoBackups() throws -> String {
+        for _ in 0..<2 {
+            archive.now += 86_400_000
+            try archive.fill(through: archive.last.rawValue + 1)
+            try archive.backUp(as: BackupFolder(path: "", node: "n1").name(at: archive.now, isVerified: true))
+            try archive.piece(archive.last.rawValue...archive.last.rawValue)
+        }
+        let near = ArchiveSettings(folder: archive.folder)
+        let store = PieceStore(near, origin: pieceStore(of: "n1").origin, key: archive.key)
+        let node = try NodeArchive(store, settings: near, logKeepDays: 400, wall: archive.now)
+        try node.tend(at: .now(), today: LocalDay(at: archive.now))
+        FileAccess.removeTree(archive.folder + "/outbox")
+        let far = archive.scratch + "/far"
+        try FileAccess.makeFolders(far)
+        symlink(archive.folder + "/pieces", far + "/pieces")
+        return far
     }
 
     private func expectFailure(naming words: String, _ what: Comment? = nil) {
@@ -197,6 +222,46 @@ import Testing
             expectFailure(naming: String(path.dropFirst(archive.folder.count + 1)), "\(path)")
             try FileAccess.replace(path, sound)
         }
+    }
+
+    @Test func ofTheOlderDaysOnlyTheChosenOneIsRead() throws {
+        let daily = try addDays(6)
+        let sound = try FileAccess.bytes(daily[1])
+        try FileAccess.replace(daily[1], sound.dropLast() + [~sound[sound.count - 1]])
+        for choice in [0, 1, 3] {
+            let days = try recentDays(and: choice)
+            #expect(days.skippedFolders.count == 3)
+            #expect(try drill(days: days).warnings.isEmpty)
+        }
+        let second = try recentDays(and: 2)
+        #expect(throws: CommandError.self) { try drill(days: second) }
+    }
+
+    @Test func linesOnSkippedDaysAreNotMissed() throws {
+        for path in lines { unlink(path) }
+        let size = text.count / 3
+        for start in [0, size, 2 * size] {
+            _ = try store(Array(text[start..<(start + size)]), at: start)
+            _ = try addDays(3)
+        }
+        try noteEnds(of: "q1", in: .logs)
+        for choice in 0..<2 {
+            let passed = try drill(days: recentDays(and: choice))
+            #expect(passed.logs.pieces == 2)
+            #expect(passed.warnings.isEmpty)
+        }
+    }
+
+    @Test func daysAreSkippedOnlyAfterADrillHasPassed() throws {
+        _ = try addDays(4)
+        let far = try storeTwoBackups()
+        let near = ArchiveSettings(folder: archive.folder)
+        let local = try LocalDrill(node: "n1", near, copy: far, key: archive.key, now: archive.now)
+        #expect(try local.days().skippedFolders.isEmpty)
+        try DrillNote(passed: archive.now).write(of: local.series)
+        #expect(try local.days().skippedFolders.count == 3)
+        local.noteFailure()
+        #expect(try local.days().skippedFolders.isEmpty)
     }
 
     @Test func withNotedEndsEachRemovedPieceFailsUntilItMayHaveExpired() throws {

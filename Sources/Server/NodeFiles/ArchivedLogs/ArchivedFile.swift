@@ -24,10 +24,14 @@ package struct ArchivedFile: Sendable {
     package var firstDay: LocalDay? { ArchivedName.day(ofAudit: name) }
 
     /// The files of these series, by name.
-    package static func all(in series: [PieceSeries]) throws(DiskError) -> [ArchivedFile] {
+    ///
+    /// - Parameter skipped: folders of days that count as empty, relative to the archive's.
+    package static func all(
+        in series: [PieceSeries], skipping skipped: Set<String> = []
+    ) throws(DiskError) -> [ArchivedFile] {
         var found: [String: [PiecePath]] = [:]
         for one in series {
-            for day in try one.days() {
+            for day in try one.days() where !skipped.contains(one.dayPath(day)) {
                 for piece in try one.pieces(on: day) {
                     let name: String = ArchivedName(piece).file
                     found[LogFile(name: name) == nil ? "\(one.node)/\(name)" : name, default: []].append(piece)

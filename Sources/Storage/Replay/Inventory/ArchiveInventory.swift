@@ -14,10 +14,12 @@ package struct ArchiveInventory: Sendable {
     package private(set) var faults: [ArchiveFault] = []
 
     /// Throws unless it finds a cluster.
-    package init(folder: String, key: BackupKey) throws(ReplayError) {
+    ///
+    /// - Parameter skipped: folders of days that count as empty, relative to the archive's.
+    package init(folder: String, key: BackupKey, skipping skipped: Set<String> = []) throws(ReplayError) {
         self.key = key
         self.folder = folder.count > 1 && folder.hasSuffix("/") ? String(folder.dropLast()) : folder
-        do throws(DiskError) { try list() } catch {
+        do throws(DiskError) { try list(skipping: skipped) } catch {
             throw .file(FileError(operation: "open", path: error.path, code: error.errno))
         }
         guard clusters.isEmpty else { return }
@@ -25,7 +27,7 @@ package struct ArchiveInventory: Sendable {
         throw faults.first.map { .damaged($0, last: nil) } ?? .empty(folder: folder)
     }
 
-    private mutating func list() throws(DiskError) {
+    private mutating func list(skipping skipped: Set<String>) throws(DiskError) {
         var backups: [ArchivedBackup] = []
         var names: [String] = try SystemDisk.shared.names(in: folder).filter { $0.hasSuffix(".kho") }
         // The transport keeps this copy for the day on which the store has expired all others.
@@ -38,7 +40,7 @@ package struct ArchiveInventory: Sendable {
         var ids: [ClusterID] = try ArchiveFolder(folder).clusters(in: .pieces)
         for id in backups.map(\.description.cluster) where !ids.contains(id) { ids.append(id) }
         for id in ids {
-            let listing: PieceListing = try PieceListing(of: id, in: folder, key: key)
+            let listing: PieceListing = try PieceListing(of: id, in: folder, key: key, skipping: skipped)
             let own: [ArchivedBackup] = backups.filter { $0.description.cluster == id }
             faults += listing.faults
             guard let name = own.first?.description.clusterName ?? listing.name else { continue }

@@ -17,10 +17,12 @@ struct PieceListing {
     /// What a node has noted, if it still holds.
     private(set) var fork: HistoryFork?
 
-    init(of cluster: ClusterID, in folder: String, key: BackupKey) throws(DiskError) {
+    init(of cluster: ClusterID, in folder: String, key: BackupKey, skipping skipped: Set<String>) throws(DiskError) {
         (self.cluster, self.key) = (cluster, key)
         for node in try ArchiveFolder(folder).nodes(of: cluster, in: .pieces) {
-            let own: [ArchivedPiece] = try Self.pieces(of: node, in: "\(folder)/pieces/\(cluster)/\(node)")
+            let series = "pieces/\(cluster)/\(node)"
+            let days = try Self.names(in: "\(folder)/\(series)").filter { !skipped.contains("\(series)/\($0)") }
+            let own: [ArchivedPiece] = try Self.pieces(of: node, in: days.map { "\(folder)/\(series)/\($0)" })
             if let lost = try LostEnd(of: ArchiveFolder(folder).series(of: node, cluster: cluster, in: .pieces)),
                 let last = own.last, last.last <= lost.index
             {
@@ -37,9 +39,9 @@ struct PieceListing {
     }
 
     /// A file whose name has no indexes gets 0 for both.
-    private static func pieces(of node: String, in folder: String) throws(DiskError) -> [ArchivedPiece] {
+    private static func pieces(of node: String, in days: [String]) throws(DiskError) -> [ArchivedPiece] {
         var found: [ArchivedPiece] = []
-        for day in try names(in: folder).map({ folder + "/" + $0 }) {
+        for day in days {
             for name in try names(in: day) where name.hasSuffix(".piece") {
                 let indexes: ClosedRange<LogIndex>? = PieceName(name, in: .pieces)?.indexes
                 found.append(

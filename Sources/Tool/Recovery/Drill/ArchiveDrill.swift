@@ -33,10 +33,12 @@ package struct ArchiveDrill {
 
     /// Reads nothing yet.
     ///
-    /// - Parameter acceptsLosses: begins with the newest verified backup, and accepts what that does not need.
+    /// - Parameters:
+    ///   - acceptsLosses: begins with the newest verified backup, and accepts what that does not need.
+    ///   - days: those with which the inventory was made. A drill that skips some may fail for lack of them.
     package init(
         _ cluster: ArchivedCluster, of inventory: ArchiveInventory, key: BackupKey, ends: NotedEnds, local: LocalDrill?,
-        acceptsLosses: Bool = false
+        acceptsLosses: Bool = false, days: DrillDays = .all
     ) {
         (self.cluster, self.inventory, self.local, end) = (cluster, inventory, local, cluster.end)
         (self.acceptsLosses, accepted) = (acceptsLosses, local.map { .read(of: $0.series) } ?? AcceptedLosses())
@@ -46,8 +48,8 @@ package struct ArchiveDrill {
         let nodes: Set<String> = Set(cluster.pieces.lazy.map(\.node))
         let kept: LogIndex? = nodes.compactMap { ends.indexes(of: $0, in: cluster.id)?.lowerBound.previous }.min()
         plan = DrillPlan(cluster, runStart: local?.stored.runStart ?? kept ?? LogIndex(0), accepted: accepted.start)
-        files = PieceCheck(inventory: inventory, cluster: cluster, plan: plan, ends: ends, local: local)
-        logs = MarkCheck(ArchiveFolder(inventory.folder), cluster: cluster.id, key: key)
+        files = PieceCheck(inventory: inventory, cluster: cluster, plan: plan, ends: ends, local: local, days: days)
+        logs = MarkCheck(ArchiveFolder(inventory.folder), cluster: cluster.id, key: key, days: days)
     }
 
     /// A warning for each node whose last pieces may be missing unnoticed.

@@ -40,10 +40,24 @@ package struct LocalDrill {
         (stored, self.copy, began, hasOutbox) = (found, ArchiveFolder(copy), now, settings.hasOutbox)
     }
 
-    /// Throws unless the copy has every stored piece, by name and size.
-    package func checkPieces() throws(CommandError) {
+    /// What tonight's drill reads: the days since the last one and since the backup before the newest, and one older
+    /// day. Until a drill has passed, as after a failure, it reads all days.
+    package func days() throws(CommandError) -> DrillDays {
+        let note = DrillNote(of: series)
+        guard note.failed == nil, let passed = note.passed, let second = stored.backups.dropLast().last,
+            let base = BackupFolder(path: stored.folder.path, node: stored.node).entry(second.name)
+        else { return .all }
+        // The piece that follows a backup may have begun on the day before.
+        let since = LocalDay(at: min(base.time, passed) - 86_400_000)
+        do throws(DiskError) { return try DrillDays(since: since, in: copy, choice: Int(abs(began))) } catch {
+            throw .unanswered(copy.path, details: [Message.verbatim(error.path)])
+        }
+    }
+
+    /// Throws unless the copy has every stored piece of these days, by name and size.
+    package func checkPieces(on days: DrillDays = .all) throws(CommandError) {
         var absent: [String] = []
-        for piece in stored.pieces {
+        for piece in stored.pieces where !days.skippedFolders.contains(piece.folder) {
             let path = copy.path(of: piece)
             let bytes: Int? = Self.status(path)?.st_size
             // The node may have let it expire meanwhile.

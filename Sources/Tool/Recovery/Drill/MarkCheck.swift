@@ -8,13 +8,14 @@ import NodeFiles
 import Replay
 import Store
 
-/// Reads all archived files, and compares the disclosure logs with the marks of the replayed state.
+/// Reads the files of the drill's days, and compares the disclosure logs with the marks of the replayed state.
 /// A node archives lines before their mark, so every mark must find its lines. But the mark reaches the store by another
 /// node's transport, and may arrive first. Nothing is written.
 struct MarkCheck {
     private let folder: ArchiveFolder
     private let cluster: ClusterID
     private let key: BackupKey
+    private let days: DrillDays
     private(set) var pieces: Int = 0
     /// The marks that fit.
     private(set) var marks: Int = 0
@@ -24,8 +25,9 @@ struct MarkCheck {
     /// The query nodes that have marks, and no folder in the archive.
     private(set) var missed: [String] = []
 
-    init(_ folder: ArchiveFolder, cluster: ClusterID, key: BackupKey) {
+    init(_ folder: ArchiveFolder, cluster: ClusterID, key: BackupKey, days: DrillDays) {
         (self.folder, self.cluster, self.key) = (folder, cluster, key)
+        self.days = days
     }
 
     /// - Parameters:
@@ -47,10 +49,10 @@ struct MarkCheck {
             let nodes: Set<String> = Set(series.map(\.node)).subtracting(retired)
             missed = Set(recent.values).subtracting(nodes).subtracting(storage).sorted()
             let needed: Set<String> = Set(recent.filter { nodes.contains($0.value) }.keys)
-            let files: [ArchivedFile] = try ArchivedFile.all(in: series)
+            let files: [ArchivedFile] = try ArchivedFile.all(in: series, skipping: days.skippedFolders)
             let oldest: LocalDay = files.map { $0.pieces[0].day }.min() ?? since
             let kept: LocalDay = firstKept ?? min(since, LocalDay(rawValue: oldest.rawValue + PieceHole.expiringDays))
-            let blank: MarkCheck = MarkCheck(folder, cluster: cluster, key: key)
+            let blank: MarkCheck = MarkCheck(folder, cluster: cluster, key: key, days: days)
             let parts: [MarkCheck] = ParallelReads<MarkCheck>.run(files) { file in
                 var part: MarkCheck = blank
                 part.check(file, known[file.name]?.filter { nodes.contains($0.mark.node) } ?? [], firstKept: kept)
@@ -100,16 +102,20 @@ struct MarkCheck {
                 losses.append(Loss(id: piece.description, message: fault.message, isUnanswered: isThere))
             case .unreadable(let piece, _): losses.append(Loss(id: piece.description, message: fault.message))
             case .missing(let bytes, let piece):
-                let earliest: LocalDay = file.pieces.prefix { $0 != piece }.last?.day ?? began ?? piece.day
-                guard earliest >= firstKept else { break }
+                let earliest: LocalDay? = file.pieces.prefix { $0 != piece }.last?.day ?? began
+                let first: LocalDay = earliest ?? LocalDay(rawValue: .min)
+                let isSkipped = days.skips(.logs) { $0 >= first && $0 <= piece.day }
+                guard (earliest ?? piece.day) >= firstKept, !isSkipped else { break }
                 losses.append(Loss(id: "\(piece)/\(bytes.lowerBound)", message: fault.message))
             }
         }
         guard found.isEmpty, fitting < stored.count else { return }
+        let lastDay = file.pieces[file.pieces.count - 1].day
+        let mayContinue = days.skips(.logs) { $0 > lastDay }
         if fitting + waiting.count < stored.count {
             let message: Message = "the archived \(file.name) of \(file.node) differs from its marks"
             losses.append(Loss(id: file.name, message: message))
-        } else if file.pieces.contains(where: { $0.day >= firstKept }) {
+        } else if !mayContinue, file.pieces.contains(where: { $0.day >= firstKept }) {
             lack(file.name, of: file.node, from: offset, since: stored[waiting.startIndex].time)
         }
     }

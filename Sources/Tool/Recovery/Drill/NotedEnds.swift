@@ -5,8 +5,6 @@ import Core
 package struct NotedEnds {
     private var notes: [(series: PieceSeries, ends: SeriesEnds)] = []
     private let now: Int64
-    /// The noted pieces that are absent, and too young to have expired.
-    private(set) var missing: [PiecePath] = []
 
     /// Must come before the pieces are listed: a mount caches its listings. Blocks.
     package init(in path: String, now: Int64 = WallClock.now()) {
@@ -20,9 +18,18 @@ package struct NotedEnds {
                 }
             }
         }
-        missing = notes.flatMap { _, ends in
-            ends.pieces.filter { $0.day >= ends.firstKeptDay(at: now) && FileAccess.isMissing(folder.path(of: $0)) }
+    }
+
+    /// The cluster's noted pieces that are absent, and too young to have expired. Blocks.
+    func missing(of cluster: ClusterID, on days: DrillDays) -> [PiecePath] {
+        var found: [PiecePath] = []
+        for (series, ends) in notes where series.cluster == cluster {
+            let firstKept = ends.firstKeptDay(at: now)
+            for piece in ends.pieces where piece.day >= firstKept && !days.skippedFolders.contains(piece.folder) {
+                if FileAccess.isMissing(series.folder.path(of: piece)) { found.append(piece) }
+            }
         }
+        return found
     }
 
     /// The entries that the node keeps and has stored; nil without its note.

@@ -4,13 +4,14 @@ import Core
 import Localization
 import Replay
 
-/// Finds the missing and changed pieces of a cluster's log, on all days. Its methods block.
+/// Finds the missing and changed pieces of a cluster's log, on the drill's days. Its methods block.
 struct PieceCheck {
     let inventory: ArchiveInventory
     let cluster: ArchivedCluster
     let plan: DrillPlan
     let ends: NotedEnds
     let local: LocalDrill?
+    let days: DrillDays
     private(set) var losses: [Loss] = []
     /// What may have expired, or may be on its way.
     private(set) var warnings: [Message] = []
@@ -30,7 +31,7 @@ struct PieceCheck {
         }
         for fault in faults { add(loss(fault), fails: !mayHaveExpired(fault)) }
         for hole in PieceHole.all(in: cluster) { check(hole, now: now) }
-        for piece in ends.missing where piece.cluster == cluster.id {
+        for piece in ends.missing(of: cluster.id, on: days) {
             let path: String = piece.description
             losses.append(Loss(id: path, message: "\(piece.node) has stored \(path), which is missing"))
         }
@@ -49,6 +50,10 @@ struct PieceCheck {
 
     /// The piece after a hole says whether the node has written pieces there.
     private mutating func check(_ hole: PieceHole, now: Int64) {
+        let isSkipped = days.skips(.pieces) { day in
+            DrillPlan.isBefore(day, hole.previous.path) && !DrillPlan.isBefore(day, hole.next.path)
+        }
+        guard !isSkipped else { return }
         let (first, last): (Moment, Moment) = (.index(hole.indexes.lowerBound), .index(hole.indexes.upperBound))
         let finding: Message = "\(hole.next.node) has no piece from \(first.phrase) to \(last.phrase)"
         let isOld: Bool = DrillPlan.isBefore(plan.since, hole.next.path)

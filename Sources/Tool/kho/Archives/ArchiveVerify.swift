@@ -4,6 +4,7 @@ import Backup
 import ClusterAdmin
 import Console
 import Core
+import Localization
 import NodeFiles
 import Recovery
 import Replay
@@ -19,6 +20,8 @@ extension ArchiveCommand {
                 missing or changed, or if nothing was compared.
 
                 It reads every piece. Only --local detects a transport that discards files, and counts for kho cluster health.
+
+                After a drill of a far copy has passed, --local reads only the recent days and one older day.
                 """)
         @Argument(help: "Directory of the archive.", completion: .directory)
         var directory: String?
@@ -62,13 +65,49 @@ extension ArchiveCommand {
             }
         }
 
+        /// Only a drill of all days can fail: one that has skipped some is repeated.
         private func pass(
             _ path: String, _ archive: ArchiveOptions, key: BackupKey, own: LocalDrill?, node: NodeConfiguration?
         ) throws(CommandError) -> ArchiveDrill {
             let ends: NotedEnds = NotedEnds(in: path)
-            try own?.checkPieces()
-            let inventory: ArchiveInventory
-            do throws(ReplayError) { inventory = try ArchiveInventory(folder: path, key: key) } catch {
+            var days: DrillDays = .all
+            if let own, !acceptLoss { days = try own.days() }
+            var folder: ArchiveScratch?
+            var warnings: [Message] = []
+            defer {
+                folder?.remove()
+                for warning in warnings { StandardStreams.warn(warning) }
+            }
+            while true {
+                do throws(CommandError) {
+                    try own?.checkPieces(on: days)
+                    let inventory = try Self.inventory(of: path, key: key, days: days)
+                    var drill: ArchiveDrill = .init(
+                        try archive.cluster(in: inventory), of: inventory, key: key, ends: ends, local: own,
+                        acceptsLosses: acceptLoss, days: days)
+                    let place: ArchiveScratch
+                    if let made = folder { place = made } else { place = try makeScratch(for: inventory, node: node) }
+                    folder = place
+                    defer { warnings = drill.uncheckedEnds + drill.warnings.abridged }
+                    try drill.run(in: place.path)
+                    return drill
+                } catch {
+                    guard error.status == .checkFailed, !days.skippedFolders.isEmpty else { throw error }
+                    // If the repetition has no result, the next drill must not pass by reading another day.
+                    own?.noteFailure()
+                    StandardStreams.note("the drill has found a fault, and is repeated with all days")
+                    days = .all
+                    warnings = []
+                }
+            }
+        }
+
+        private static func inventory(
+            of path: String, key: BackupKey, days: DrillDays
+        ) throws(CommandError) -> ArchiveInventory {
+            do throws(ReplayError) {
+                return try ArchiveInventory(folder: path, key: key, skipping: days.skippedFolders)
+            } catch {
                 if case .damaged(let fault, _) = error, fault.isUnanswered {
                     throw CommandError.unanswered(path, details: [fault.sentence])
                 }
@@ -76,21 +115,13 @@ extension ArchiveCommand {
                 if case .empty = error { failure = .checkFailed(failure.message, remedy: failure.remedy) }
                 throw failure
             }
-            var drill: ArchiveDrill = .init(
-                try archive.cluster(in: inventory), of: inventory, key: key, ends: ends, local: own,
-                acceptsLosses: acceptLoss)
-            let folder: ArchiveScratch =
-                if let node {
-                    try ArchiveScratch(ScratchPlace(scratch.scratch, of: node))
-                } else {
-                    try scratch.make(for: inventory.clusters)
-                }
-            defer {
-                folder.remove()
-                for warning in drill.uncheckedEnds + drill.warnings.abridged { StandardStreams.warn(warning) }
-            }
-            try drill.run(in: folder.path)
-            return drill
+        }
+
+        private func makeScratch(
+            for inventory: ArchiveInventory, node: NodeConfiguration?
+        ) throws(CommandError) -> ArchiveScratch {
+            guard let node else { return try scratch.make(for: inventory.clusters) }
+            return try ArchiveScratch(ScratchPlace(scratch.scratch, of: node))
         }
     }
 }
