@@ -14,9 +14,12 @@ package struct BackupDownload: ~Copyable {
 
     let part: String
     private let file: Int32
+    private let reserve: BackupReserve?
 
-    /// - Parameter path: the file that it may become.
-    package init(beside path: String, freeSpace: () -> Bool = { false }) throws(CommandError) {
+    /// - Parameters:
+    ///   - path: the file that it may become.
+    ///   - reserve: the disk counts as full when only this is left.
+    package init(beside path: String, leaving reserve: BackupReserve? = nil, freeSpace: () -> Bool = { false }) throws(CommandError) {
         let part = path + Self.mark + Hex.encode(SystemRandom.bytes(8))
         let file = try Self.writing(freeSpace) { () throws(FileError) in
             let file = open(part, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
@@ -25,6 +28,7 @@ package struct BackupDownload: ~Copyable {
         }
         self.part = part
         self.file = file
+        self.reserve = reserve
     }
 
     private static func writing<T>(_ freeSpace: () -> Bool, _ body: () throws(FileError) -> T) throws(CommandError) -> T {
@@ -96,6 +100,7 @@ package struct BackupDownload: ~Copyable {
             do throws(KhoError) {
                 reply = try await client.reply(.nodeBackupPiece, BackupPieceRequest(backup: backup, piece: number))
             } catch { throw CommandError(error) }
+            if let reserve { try reserve.admit(reply.attachment.count, freeSpace: freeSpace) }
             try Self.writing(freeSpace) { [file, part] () throws(FileError) in
                 // An attempt before may have written a part of the piece.
                 guard lseek(file, off_t(bytes), SEEK_SET) >= 0 else { throw FileError(operation: "write", path: part, code: errno) }

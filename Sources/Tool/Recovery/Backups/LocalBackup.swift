@@ -94,7 +94,9 @@ package final class LocalBackup {
         if isStale, FileAccess.exists(path) { return nil }
         func freeSpace() -> Bool { !isStale && prune(beside: backup, forNew: true) }
 
-        let download = try BackupDownload(beside: path, freeSpace: freeSpace)
+        // `kho start` has measured the disk for its own backups.
+        let reserve: BackupReserve? = isAutomatic ? nil : BackupReserve(in: folder.path, of: configuration)
+        let download = try BackupDownload(beside: path, leaving: reserve, freeSpace: freeSpace)
         download.giveToOwner(of: owner)
         let outcome = try await download.run(backup, freeSpace: freeSpace) { _ in }
         if verifies {
