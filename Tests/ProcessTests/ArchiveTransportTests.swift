@@ -84,6 +84,13 @@ extension ProcessTests {
         try await wait(for: "the drill in health", seconds: 40) {
             try kho(["cluster", "health"]).output.contains("the last drill passed")
         }
+        #expect(Files.names(in: near + "/nodes/n1").count { $0.hasSuffix("-verified.kho.found") } == 1)
+        // The first run takes a backup if the day has changed.
+        let timer: [String] = ["node", "backup", "--local", near, "--keep", "30d", "--rely-on-store"] + config
+        try await wait(for: "a run that takes no backup", seconds: 40) {
+            let run: CommandResult = try kho(timer)
+            return run.status == 0 && run.output.isEmpty
+        }
 
         // The query node is lost with its files.
         FileAccess.removeTree(try small.query.folder)

@@ -64,6 +64,9 @@ package final class AdminClient: Sendable {
     /// The node that the client is connected to; connects if need be.
     package func node() async throws(KhoError) -> String { try await requester.welcome().node }
 
+    /// The cluster of that node, all zeros before it has joined one; connects if need be.
+    package func clusterID() async throws(KhoError) -> ClusterID { try await requester.welcome().clusterID }
+
     /// The node's clock when it greeted this client, in milliseconds since 1970; connects if need be.
     package func nodeTime() async throws(KhoError) -> Int64 { try await requester.welcome().time }
 

@@ -83,6 +83,38 @@ import Testing
         #expect(gone(5) == [] && gone(4) == ["0"] && gone(1) == ["0", "2"])
     }
 
+    /// The folder's verified backups of these days, and those of them that a drill has found.
+    private func verified(
+        on days: [Int64], found: [Int64], in root: TemporaryFolder
+    ) throws -> (local: [BackupFolder.Entry], found: FoundBackups) {
+        let folder = BackupFolder(path: root.path, node: "n1")
+        func entry(_ day: Int64) -> BackupFolder.Entry {
+            let time = Self.now + day * Self.day
+            return BackupFolder.Entry(name: folder.name(at: time, isVerified: true), time: time, isVerified: true)
+        }
+        try FileAccess.makeFolders(root.path + "/nodes/n1")
+        for day in found { FoundBackups(in: folder).add(entry(day)) }
+        return (days.map(entry), FoundBackups(in: folder))
+    }
+
+    @Test func onlyFoundBackupsAreDroppedAndNeverTheLastOfThem() throws {
+        let root = try TemporaryFolder(prefix: "kho-backups")
+        defer { root.remove() }
+        let (local, early) = try verified(on: [-4, -3, -2, -1, 0], found: [-3, -2], in: root)
+        #expect(early.spare(among: local, now: Self.now) == [local[1]])
+        let all = try verified(on: [], found: [-1, 0], in: root).found
+        #expect(all.spare(among: local, now: Self.now) == [local[1], local[2]])
+    }
+
+    /// Otherwise a backup that the store never had would stay for ever.
+    @Test func theDaysOfDroppedBackupsCountForKeep() throws {
+        let root = try TemporaryFolder(prefix: "kho-backups")
+        defer { root.remove() }
+        let (local, found) = try verified(on: [-4, -1, 0], found: [-3, -2, -1], in: root)
+        let surplus = BackupFolder.surplus(found.withDropped(local), keep: DayCount(days: 4), now: Self.now)
+        #expect(surplus == [local[0]])
+    }
+
     /// After months without a backup, or with a clock that is months ahead, the old ones are all there is.
     @Test func timeAloneDeletesNothing() {
         let old = (0..<20).map { BackupFolder.Entry(name: "\($0)", time: Int64($0) * Self.day, isVerified: true) }

@@ -12,6 +12,9 @@ package struct BegunBackup {
     /// The node's description of the backup.
     package let start: BackupStart
 
+    /// Nil if the node is too old to say.
+    var cluster: ClusterID? { start.origin.flatMap { ClusterID($0.clusterID) } }
+
     /// Asks the node to begin a backup.
     package init(_ client: AdminClient, node: String) async throws(CommandError) {
         self.client = client

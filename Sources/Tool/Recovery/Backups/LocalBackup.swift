@@ -20,6 +20,8 @@ package final class LocalBackup {
     private let keep: DayCount?
     private let alwaysVerifies: Bool
     private let isAutomatic: Bool
+    /// `--rely-on-store`, if the folder is the node's archive folder and has an outbox.
+    private let reliesOnStore: Bool
     /// `--scratch`
     private let scratch: String?
     private let now = WallClock.now()
@@ -29,7 +31,7 @@ package final class LocalBackup {
     /// Loads the node's configuration, which must name a backup key.
     package init(
         folder: String, keep: DayCount?, config: String, alwaysVerifies: Bool = false, isAutomatic: Bool = false,
-        scratch: String? = nil
+        scratch: String? = nil, reliesOnStore: Bool = false
     ) throws {
         configuration = try NodeConfiguration.loadForCommand(config)
         guard let keyPath = configuration.backupKey else {
@@ -42,6 +44,11 @@ package final class LocalBackup {
         self.scratch = scratch
         self.alwaysVerifies = alwaysVerifies
         self.isAutomatic = isAutomatic
+        var isSent = false
+        if let archive = configuration.archive, archive.hasOutbox {
+            isSent = Volume.resolved(archive.folder) == Volume.resolved(folder)
+        }
+        self.reliesOnStore = reliesOnStore && isSent
     }
 
     /// Stores a backup and deletes surplus ones. A stale backup is stored and shown too, and then throws.
@@ -58,6 +65,10 @@ package final class LocalBackup {
 
         let client = try client(timeout)
         defer { client.close() }
+        if reliesOnStore, !alwaysVerifies, let cluster = try? await client.clusterID(), try isCovered(cluster) {
+            StandardStreams.note("no backup is due: today has one, and the archive has the later writes")
+            return
+        }
         let backup = try await BegunBackup(client, node: configuration.name)
         let report: Report?
         do throws(CommandError) { report = try await store(backup, ownedAs: lock) } catch {
@@ -70,6 +81,18 @@ package final class LocalBackup {
         throw CommandError.checkFailed(
             staleness, details: ["the backup is kept as \(path(of: backup, isVerified: false)), but does not count"],
             remedy: "kho cluster status; take the backups from a node that follows the leader")
+    }
+
+    /// Whether the node archives now, and its pieces continue a verified backup of today.
+    private func isCovered(_ cluster: ClusterID) throws(CommandError) -> Bool {
+        guard PendingRounds.read(of: configuration.name, in: ArchiveFolder(folder.path)) != nil else { return false }
+        let hasBackup = try hasVerifiedToday(of: cluster)
+        return hasBackup && !archiveNeedsBackup(of: cluster)
+    }
+
+    private func hasVerifiedToday(of cluster: ClusterID?) throws(CommandError) -> Bool {
+        let today = BackupFolder.day(now)
+        return try folder.entries().contains { $0.isVerified && $0.day == today && isOfSameCluster($0, as: cluster) }
     }
 
     private func path(of backup: BegunBackup, isVerified: Bool) -> String {
@@ -85,11 +108,9 @@ package final class LocalBackup {
             let other = backup.start.name
             throw .usage("node \(other) answers at \(configuration.listen.admin), not \(configuration.name)")
         }
-        let isStale = backup.staleness != nil, today = BackupFolder.day(now)
-        let hasVerified = try folder.entries().contains {
-            $0.isVerified && $0.day == today && isOfSameCluster($0, as: backup)
-        }
-        let verifies = alwaysVerifies || isStale || !hasVerified || archiveNeeds(backup)
+        let isStale = backup.staleness != nil
+        let hasVerified = try hasVerifiedToday(of: backup.cluster)
+        let verifies = alwaysVerifies || isStale || !hasVerified || archiveNeedsBackup(of: backup.cluster)
         let path = path(of: backup, isVerified: verifies)
         if isStale, FileAccess.exists(path) { return nil }
         func freeSpace() -> Bool { !isStale && prune(beside: backup, forNew: true) }
@@ -130,22 +151,20 @@ package final class LocalBackup {
     }
 
     /// Only verified backups go into the outbox, and the pieces after a gap are of no use without one.
-    private func archiveNeeds(_ backup: BegunBackup) -> Bool {
-        guard configuration.archive != nil, let key = try? BackupKey(path: keyPath),
-            let cluster = backup.start.origin.flatMap({ ClusterID($0.clusterID) })
-        else { return false }
+    private func archiveNeedsBackup(of cluster: ClusterID?) -> Bool {
+        guard configuration.archive != nil, let key = try? BackupKey(path: keyPath), let cluster else { return false }
         var backups: FolderBackups = .init(in: ArchiveFolder(folder.path), key: key)
         return (try? backups.lacksVerified(of: configuration.name, cluster: cluster)) ?? true
     }
 
     /// After a recovery the folder has backups of the lost cluster. An older node does not say which is its own.
     /// Those of an earlier key do not count either, so the first backup after a rotation is verified and sent off site.
-    private func isOfSameCluster(_ entry: BackupFolder.Entry, as backup: BegunBackup) -> Bool {
-        guard let origin = backup.start.origin else { return true }
+    private func isOfSameCluster(_ entry: BackupFolder.Entry, as cluster: ClusterID?) -> Bool {
+        guard let cluster else { return true }
         guard let key = try? BackupKey(path: keyPath), let file = try? BackupFile(path: folder.path + "/" + entry.name),
             let reader = try? file.reader(key.sealing)
         else { return false }
-        return reader.description.cluster.description == origin.clusterID
+        return reader.description.cluster == cluster
     }
 
     /// Deletes what `--keep` does not want; true if there was something. `forNew`: space is lacking for this run's.
@@ -154,8 +173,14 @@ package final class LocalBackup {
         let before = deleted.count
         // This machine's clock alone makes no backup old: the log's time must agree.
         let now = min(now, backup.start.origin?.time ?? now)
-        for entry in BackupFolder.surplus(entries, keep: keep, now: now, countingToday: forNew)
-        where unlink(folder.path + "/" + entry.name) == 0 {
+        let found = FoundBackups(in: folder)
+        let expired = BackupFolder.surplus(found.withDropped(entries), keep: keep, now: now, countingToday: forNew)
+        for entry in expired where !forNew && !entries.contains(entry) { found.remove(entry) }
+        var surplus = BackupFolder.surplus(entries, keep: keep, now: now, countingToday: forNew)
+        if reliesOnStore, hasPassedDrill(of: backup.cluster) {
+            surplus = expired + found.spare(among: entries, now: now)
+        }
+        for entry in surplus where unlink(folder.path + "/" + entry.name) == 0 {
             deleted.append(entry.name)
             // The run may still fail, and then has no report.
             if forNew { StandardStreams.note("the disk is full; deleted \(entry.name), which --keep does not need") }
@@ -168,6 +193,13 @@ package final class LocalBackup {
                 "\(path) outlives --keep and may hold erased records: delete it once a later backup is verified")
         }
         return deleted.count > before
+    }
+
+    /// Whether the node's last drill of this cluster has passed.
+    private func hasPassedDrill(of cluster: ClusterID?) -> Bool {
+        guard let cluster else { return false }
+        let note = DrillNote(of: ArchiveFolder(folder.path).series(of: folder.node, cluster: cluster, in: .pieces))
+        return note.passed != nil && note.failed == nil
     }
 
     private func client(_ timeout: TimeSpan) throws(CommandError) -> AdminClient {

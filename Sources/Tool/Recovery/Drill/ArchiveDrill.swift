@@ -59,6 +59,12 @@ package struct ArchiveDrill {
             .map { "the archive does not say where the pieces of \($0) end: only --local finds a missing end" }
     }
 
+    /// Whether the archive has a backup of this name and size, of any cluster.
+    func hasBackup(named name: String, bytes: Int) -> Bool {
+        let all: [ArchivedBackup] = inventory.clusters.flatMap { $0.backups }
+        return all.contains { $0.path.hasSuffix("/" + name) && Int(clamping: $0.bytes) == bytes }
+    }
+
     /// Throws unless the drill passes. `scratch` holds one state at a time.
     package mutating func run(in scratch: String, now: Int64 = WallClock.now()) throws(CommandError) {
         if let fork = cluster.fork { throw fork.error }

@@ -87,8 +87,9 @@ package struct LocalDrill {
             remedy: "check where the transport puts files, and copy these again from \(stored.folder.path)")
     }
 
-    /// Tells the node of a drill that has passed.
+    /// Tells the node of a drill that has passed, and the timer which of its backups the copy has.
     package func note(_ drill: ArchiveDrill) throws(CommandError) {
+        if hasOutbox { markBackups(foundBy: drill) }
         do throws(FileError) {
             if drill.accepted != AcceptedLosses.read(of: series) { try drill.accepted.write(of: series) }
             try DrillNote(passed: began, missed: drill.logs.missed).write(of: series)
@@ -100,6 +101,16 @@ package struct LocalDrill {
         var note: DrillNote = DrillNote(of: series)
         note.failed = began
         try? note.write(of: series)
+    }
+
+    private func markBackups(foundBy drill: ArchiveDrill) {
+        let folder = BackupFolder(path: stored.folder.path, node: stored.node)
+        let found = FoundBackups(in: folder)
+        let entries: [BackupFolder.Entry] = (try? folder.entries()) ?? []
+        for entry in entries {
+            guard let bytes = Self.status(folder.path + "/" + entry.name)?.st_size else { continue }
+            if drill.hasBackup(named: entry.name, bytes: bytes) { found.add(entry) } else { found.remove(entry) }
+        }
     }
 
     private static func status(_ path: String) -> stat? {

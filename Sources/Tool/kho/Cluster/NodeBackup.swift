@@ -41,6 +41,8 @@ extension NodeCommand {
         var config = "/etc/kho/khod.toml"
         @Flag(help: "With --local, verify this backup even if it is not the day's first.")
         var verify = false
+        @Flag(help: "With --keep and an outbox, take one backup a day, and keep two once a drill has found the others in the store.")
+        var relyOnStore = false
         /// Set by `kho start`, which removes no other backups.
         @Flag(help: .private)
         var automatic = false
@@ -52,6 +54,7 @@ extension NodeCommand {
         @OptionGroup var output: OutputOptions
 
         mutating func validate() throws {
+            guard keep != nil || !relyOnStore else { throw ValidationError("--rely-on-store needs --keep") }
             if local == nil {
                 guard node != nil else { throw ValidationError("Missing expected argument '<node>'") }
                 guard keep == nil else { throw ValidationError("--keep needs --local") }
@@ -61,7 +64,7 @@ extension NodeCommand {
         }
 
         func run() async throws {
-            if let local { return try await LocalBackup(folder: local, keep: keep, config: config, alwaysVerifies: verify, isAutomatic: automatic, scratch: scratch).run(timeout: cluster.timeout, show: output.print) }
+            if let local { return try await LocalBackup(folder: local, keep: keep, config: config, alwaysVerifies: verify, isAutomatic: automatic, scratch: scratch, reliesOnStore: relyOnStore).run(timeout: cluster.timeout, show: output.print) }
             guard let node else { return }
             guard let file else { throw Self.missingArgument(beside: node) }
             guard !FileAccess.exists(file) else { throw CommandError.usage("\(file) already exists", remedy: "another file name") }
