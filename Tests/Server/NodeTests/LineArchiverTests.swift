@@ -112,6 +112,30 @@ import Testing
         #expect(try pieceCount() == 2)
     }
 
+    /// The archive's disk is not mounted for a while, and then it is back.
+    @Test func anotherFolderUsesNoNameAgain() throws {
+        var names: [PiecePath] = []
+        func archive(into folder: String) throws {
+            rename(path(folder), path("archive"))
+            archiver = nil
+            try turn(after: 5_000)
+            let files: [ArchivedFile] = try ArchivedFile.all(in: [store.series(in: .logs)])
+            names += files.flatMap { $0.pieces }
+            rename(path("archive"), path(folder))
+        }
+        try log("a\n", in: 1)
+        try archive(into: "disk")
+        try log("a\nb\n", in: 1)
+        try log("c\n", in: 2)
+        try archive(into: "bare")
+        names.removeFirst()
+        try archive(into: "disk")
+        #expect(names.count == 5)
+        #expect(Set(names).count == 5)
+        rename(path("disk"), path("archive"))
+        #expect(try turn() == ["a\nb\n", "c\n"])
+    }
+
     /// The first fails before a piece has its name, the second after.
     @Test(arguments: ["nodes", "outbox"])
     func aFailedWriteIsMadeUpOnce(obstacle: String) throws {

@@ -4,8 +4,9 @@ import Records
 
 /// What the name of a piece of `logs/` says.
 ///
-/// A file that no longer has its archived lines, as when a copy was put back, is archived again from its beginning as
-/// `NAME~1`, then `NAME~2`.
+/// The pieces of one file have a new edition, `NAME~EDITION`, each time that the node opens its archive folder. That
+/// folder may be a new one or an earlier copy, and the store refuses other bytes under a name that it has. A file that
+/// no longer has its archived lines, as when a copy was put back, is archived from its beginning in the next edition.
 struct ArchivedName {
     let file: String
     var edition: Int = 0
@@ -13,7 +14,13 @@ struct ArchivedName {
 
     private static let auditPrefix: String = "audit-"
 
-    init(file: String) { self.file = file }
+    /// The file's beginning in a new edition: the seconds since 1970, or else the next after that of `last`.
+    init(file: String, after last: PiecePath?, at now: Int64) {
+        self.file = file
+        // Readers take an edition for a UInt32.
+        edition = Int(min(now / 1_000, 4_000_000_000))
+        if let last { edition = max(edition, ArchivedName(last).edition + 1) }
+    }
 
     init(_ piece: PiecePath) {
         guard case .file(let name, let offset) = piece.name else { unreachable("\(piece) is no piece of a file") }

@@ -61,10 +61,10 @@ package final class LineArchiver: LineSource {
             // The lines of a rotated file may not outlive this process.
             let hasRotated: Bool = ends.held.dropLast() != archived?.held.dropLast()
             guard isDue || archived == nil || hasRotated else { return }
-            round = Round(ends: ends, files: try files(through: ends, store)[...])
+            round = Round(ends: ends, files: try files(through: ends, store, at: now)[...])
         }
         guard var current = round.take() else { return }
-        advance(&current, to: store, on: LocalDay(at: now))
+        advance(&current, to: store, at: now)
         guard current.files.isEmpty else { return round = current }
         archived = current.failure == nil ? current.ends : nil
         if let failure = current.failure {
@@ -81,15 +81,15 @@ package final class LineArchiver: LineSource {
     }
 
     /// A file that fails does not hold up the others.
-    private func advance(_ round: inout Round, to store: PieceStore, on day: LocalDay) {
+    private func advance(_ round: inout Round, to store: PieceStore, at now: Int64) {
         var pieces: Int = 0
         while pieces < Self.piecesMax, let file = round.files.first {
-            let cursor: LineCursor = cursors?[file.name] ?? LineCursor(file: file.name, after: nil)
+            let cursor: LineCursor = cursors?[file.name] ?? LineCursor(file: file.name, after: nil, at: now)
             cursors?[file.name] = cursor
             do throws(DiskError) {
                 if cursor.finished != file {
                     pieces += 1
-                    try cursor.advance(in: file, to: store, on: day)
+                    try cursor.advance(in: file, to: store, on: LocalDay(at: now))
                 }
                 if cursor.finished == file { round.files.removeFirst() }
             } catch {
@@ -100,16 +100,18 @@ package final class LineArchiver: LineSource {
         }
     }
 
-    private func files(through ends: Ends, _ store: PieceStore) throws(DiskError) -> [LoggedFile] {
+    private func files(through ends: Ends, _ store: PieceStore, at now: Int64) throws(DiskError) -> [LoggedFile] {
         var logs: [LoggedFile] = []
         if let end = ends.disclosures { logs = try LoggedFile.disclosures(in: disclosures, through: end) }
-        if cursors == nil { cursors = try Self.resume(store.series(in: .logs), logs: logs) }
+        if cursors == nil { cursors = try Self.resume(store.series(in: .logs), logs: logs, at: now) }
         return logs + LoggedFile.audits(at: audit, held: ends.held)
     }
 
     /// Finds each file's last piece, in the noted ends and the days since. The files of `logs` are archived in order,
     /// so of those that have pieces only the last is read again.
-    private static func resume(_ series: PieceSeries, logs: [LoggedFile]) throws(DiskError) -> [String: LineCursor] {
+    private static func resume(
+        _ series: PieceSeries, logs: [LoggedFile], at now: Int64
+    ) throws(DiskError) -> [String: LineCursor] {
         var last: [String: (name: ArchivedName, piece: PiecePath)] = [:]
         func take(_ piece: PiecePath) {
             let name: ArchivedName = ArchivedName(piece)
@@ -120,7 +122,7 @@ package final class LineArchiver: LineSource {
         for piece in noted where try series.folder.disk.exists(series.folder.path(of: piece)) { take(piece) }
         let newest: LocalDay? = noted.map(\.day).max()
         for day in try series.days() where day >= newest ?? day { try series.pieces(on: day).forEach(take) }
-        let cursors: [String: LineCursor] = last.mapValues { LineCursor(file: $0.name.file, after: $0.piece) }
+        let cursors: [String: LineCursor] = last.mapValues { LineCursor(file: $0.name.file, after: $0.piece, at: now) }
         for file in logs.filter({ last[$0.name] != nil }).dropLast() { cursors[file.name]?.finished = file }
         return cursors
     }

@@ -21,7 +21,11 @@ final class LineCursor {
     private static let pieceBytes: Int = Limits.pieceBytes / 4
 
     /// A cursor after the file's last piece, or at its beginning.
-    init(file: String, after last: PiecePath?) { (next, unread, self.last) = (ArchivedName(file: file), last, last) }
+    init(file: String, after last: PiecePath?, at now: Int64) {
+        next = ArchivedName(file: file, after: last, at: now)
+        unread = last
+        self.last = last
+    }
 
     /// Writes the file's next piece, if it has new lines, and sets `finished` at their end.
     func advance(in file: LoggedFile, to store: PieceStore, on day: LocalDay) throws(DiskError) {
@@ -48,7 +52,7 @@ final class LineCursor {
 
     private func resume(_ store: PieceStore) throws(DiskError) {
         guard let piece = unread, try store.folder.disk.exists(store.folder.path(of: piece)) else { return }
-        (next, unread, last) = (ArchivedName(piece), nil, piece)
+        (next.offset, unread, last) = (ArchivedName(piece).offset, nil, piece)
         // It may be damaged, or sealed with a former key.
         guard let bytes = try? store.folder.lines(of: piece, key: store.key) else { return beginAgain() }
         next.offset += UInt64(bytes.count)
