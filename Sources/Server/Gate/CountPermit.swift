@@ -28,6 +28,8 @@ private final class LoggedCount {
     var read: LoggedRead
     /// Whom its `asked` line names, whatever the records are.
     var subject: QuerySubject?
+    /// The grants of that line; nil once the count has another plan.
+    var rights: [Int]?
     /// The first record of its tally.
     var first: (key: String, person: String?)?
 
@@ -58,10 +60,12 @@ extension GatedRead {
             return permit
         }
         let logged: LoggedCount = earlier?.logged ?? LoggedCount(read)
+        if logged.read.plan !== plan { logged.rights = nil }
         logged.read = read
         permit.logged = logged
         if permit.receipt.id == 0 {
             logged.subject = try logQuery(permit.paging, query, in: read, view)
+            logged.rights = gate.batch.rights
             permit.receipt = gate.receipt(of: read)
         }
         return permit
@@ -81,7 +85,9 @@ extension GatedRead {
         var receipt: Receipt = permit.receipt
         if let logged = permit.logged, tally.records == 1 {
             guard let first = logged.first else { throw .error(WireError(.internal)) }
-            gate.batch.logMatch(key: first.key, person: first.person, after: logged.subject, in: logged.read)
+            gate.batch.logMatch(
+                key: first.key, person: first.person, after: logged.subject,
+                by: logged.rights ?? logged.read.logged.rights(for: .count), in: logged.read)
             receipt = gate.receipt(of: logged.read, after: receipt)
         }
         var token: [UInt8] = []

@@ -37,7 +37,7 @@ final class DisclosureBatch {
     @exclusivity(unchecked) private var turn: UInt64 = 0
     @exclusivity(unchecked) private var heads: HeadCache = HeadCache()
     /// The grants of the record at hand; kept for its memory.
-    @exclusivity(unchecked) private var rights: [Int] = []
+    @exclusivity(unchecked) private(set) var rights: [Int] = []
     @exclusivity(unchecked) private var randomIDs: [UInt64] = []
 
     init(log: DisclosureLog, charges: DailyCharges) { limits = DailyLimits(log: log, charges: charges) }
@@ -126,8 +126,10 @@ final class DisclosureBatch {
     /// Names the only record that a count has matched: in its `asked` line, or in a second one if that was made in an
     /// earlier step. It charges nothing.
     ///
-    /// - Parameter subject: whom the `asked` line names already.
-    func logMatch(key: String, person: String?, after subject: QuerySubject?, in read: LoggedRead) {
+    /// - Parameters:
+    ///   - subject: whom the `asked` line names already.
+    ///   - grants: those whose purposes a second line states.
+    func logMatch(key: String, person: String?, after subject: QuerySubject?, by grants: [Int], in read: LoggedRead) {
         if let subject, let index = subject.keys.firstIndex(of: key), subject.persons[index] == person { return }
         var before: [String?] = []
         let line: Int
@@ -136,7 +138,7 @@ final class DisclosureBatch {
             before = subject?.persons ?? []
         } else {
             rights.removeAll(keepingCapacity: true)
-            rights += read.logged.rights(for: read.action)
+            rights += grants
             let fields: FieldMask = read.asked.intersection(read.personal.fields)
             line = addLine(head(.matched, fields: fields, of: read), of: read).number
             read.hasLines = true

@@ -54,6 +54,20 @@ import Wire
         await world.stop()
     }
 
+    /// The entries decide the count, but the record is found by reading the dataset, long after the time is over.
+    @Test func aCountByEntriesHasNoTokenBecauseItsTotalIs1() async throws {
+        let world = try await World.indexed([["district", "owner"]], houses: 9) {
+            ($0.examinedMax, $0.stepMilliseconds) = (1, -1)
+        }
+        let owner = try await Asker(world, as: "own")
+        let counted: Counted = try await owner.count(Selection(filter: "owner = 'OWNER-CANARY-8!'"))
+        #expect(counted.records == 1)
+        #expect(counted.token.isEmpty)
+        #expect(try world.lines().map(\.keys.strings) == [[], ["h000008"]])
+        #expect(try world.lines().map(\.right) == [["owner"], []])
+        await world.stop()
+    }
+
     /// `near` sees every third house.
     @Test func eachKeyOfTheLineKeepsItsPerson() async throws {
         let world = try await World.logged()

@@ -23,6 +23,9 @@ struct CountState {
     /// While it counts entries: how far it is, and the snapshot that it keeps.
     fileprivate var entries: (count: EntryCount, view: KeptViews.Slot)?
     fileprivate var progress = SearchProgress()
+    /// Entries gave a total of 1, and the records are counted to find its key. No stretch of time ends that: the token
+    /// would tell the total before the record is logged, and each continuation would be charged.
+    fileprivate var isRecount: Bool = false
 }
 
 /// Answers COUNT step by step: by the entries of an index where they decide it, otherwise by records in key order.
@@ -95,6 +98,7 @@ struct CountHandler {
         // The log names the only record of a count, and a tally of entries has no key.
         if case let .complete(whole) = outcome, whole.records == 1, state.permit?.isLogged == true {
             outcome = .abandoned
+            state.isRecount = true
         }
         if case .abandoned = outcome, state.entries.take() != nil { state.basis = nil }
         state.basis = exchange.basis.older(of: state.basis)
@@ -107,7 +111,7 @@ struct CountHandler {
         step.note(search, &state.progress, since: began, view)
         guard !end.isComplete, let last = end.lastKey else { return (tally, nil) }
         (state.position, state.tally) = (fits ? .after(last) : .at(last), tally)
-        if fits, !step.isTimeOver(since: state.began, state.basis, state.progress) { return nil }
+        if fits, state.isRecount || !step.isTimeOver(since: state.began, state.basis, state.progress) { return nil }
         return (tally, state.position)
     }
 
