@@ -67,8 +67,7 @@ extension ProcessTests {
         try cluster.startAll()
         let voters = cluster.storageNodes.map(\.adminAddress).joined(separator: ",")
         _ = try await succeed("init", "--nodes", voters, "--query", query.adminAddress)
-        let more: String = "\nperson: number\nlisted: true\nabout: {contact: so@example.org}"
-        try Files.write(Self.citizens + more, to: folder.path + "/citizens.yaml")
+        try Files.write(Self.citizens + "\nperson: number", to: folder.path + "/citizens.yaml")
         _ = try await succeed("apply", "-f", folder.path + "/citizens.yaml")
         for place in 1...2 { _ = try await succeed("put", "dan", "KEY-\(place)", "number=NO-\(place)", as: "app") }
         _ = try await succeed("get", "dan", "KEY-1", as: "app")

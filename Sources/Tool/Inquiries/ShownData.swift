@@ -43,9 +43,6 @@ package struct ShownData {
 
     private var listedWithoutPerson: [UnsearchedDataset] { withoutPerson.filter { datasets[$0.code] != nil } }
 
-    /// Whether lines were found that stay out of the answer. The person is told that, and nothing else of them.
-    package var leavesOutLines: Bool { !(unlisted.isEmpty && earlier.isEmpty) }
-
     /// Takes the catalogue's documents of each kind, and the datasets of the steward method `catalogue`.
     package init(
         person: PersonNumber, datasets: [Document], agencies: [Document], principals: [Document], rules: [Document],
@@ -120,15 +117,19 @@ package struct ShownData {
         if let day = period.until { notes.append("Reads after \(day.text) are left out.") }
         notes.append(
             "This answer covers the datasets of the published catalogue, from when each began to log persons' numbers.")
+        notes.append("Searches and counts that neither used nor showed personal data are left out.")
         notes.append("Searches and counts by other data than the number are left out if they matched nobody.")
         notes.append("So are such counts if they matched several records, or were made under Kho 0.5.0 or earlier.")
         notes += listedWithoutPerson.map {
             "The dataset \"\($0.name)\" is not kept by persons' numbers, so its reads could not be searched."
         }
         let entries = entries
+        // Each table says so, or its "None" would read as more. Whether there are such reads may be a secret.
+        let scope: Message = "Datasets outside the published catalogue are left out, whether or not they were read."
         func section(_ title: Message, isShown: Bool) -> ReportSection {
             ReportSection(
-                title: title, columns: ["day", "agency", "system", "dataset", "personal fields", "purpose"],
+                title: title, notes: [scope],
+                columns: ["day", "agency", "system", "dataset", "personal fields", "purpose"],
                 rows: entries.filter { $0.isShown == isShown }.map(\.cells))
         }
         var gaps: [Message] = unsearched.map {
@@ -136,9 +137,6 @@ package struct ShownData {
         }
         gaps += losses.map { "Reads may be missing: \(Message.relayed($0))." }
         if isOfCopy { gaps.append("Only a copy of one node's log was searched, so reads may be missing.") }
-        if leavesOutLines {
-            gaps.append("Reads of datasets outside the published catalogue were found, and are left out.")
-        }
         return ReportDocument(
             title: "Who was shown a person's data", time: time, logIndex: nil, notes: notes,
             sections: [
@@ -153,7 +151,7 @@ package struct ShownData {
         let gaps: [LogGap] = gaps.map { LogGap(node: $0.node, reason: $0.reason) }
         let members: [Document.Member] = [
             .init("person", .string(person.text)), .init("lines", .array(entries.map(\.document))),
-            UnsearchedDataset.member(listedWithoutPerson), .init("linesLeftOut", .bool(leavesOutLines)),
+            UnsearchedDataset.member(listedWithoutPerson),
         ]
         return Report(
             schema: "kho.disclosure.person/1", body: .object(members + gaps.members), rows: "lines",

@@ -150,21 +150,21 @@ import Testing
         return shown
     }
 
-    /// A line of a listed dataset, of an unlisted or deleted one, and of one that had the listed one's code before.
-    @Test(arguments: [("people", "2026-12-01", false), ("secret", "2026-12-01", true), ("people", "2026-10-01", true)])
-    func theAnswerSaysThatLinesAreLeftOut(_ code: String, _ day: String, _ isLeftOut: Bool) throws {
+    /// A line of an unlisted or deleted dataset, and of one that had the listed one's code before.
+    @Test(arguments: [("secret", "2026-12-01"), ("people", "2026-10-01")])
+    func theAnswerSaysWhatItLeavesOutAndNotWhetherThereIsAny(_ code: String, _ day: String) throws {
         var shown = ShownData(
             person: try PersonNumber("1"), datasets: [["code": "people", "name": "Dân", "listed": true]], agencies: [],
             principals: [], rules: [], listed: [["code": "people", "entered": "2026-11-01"]])
+        let empty = shown.document(period: (nil, nil), unsearched: [], isOfCopy: false, at: 0)
         let row: Document = ["time": .string(day + "T01:00:00.000Z"), "event": "asked", "dataset": .string(code)]
         shown.take([row])
         let text: String = shown.document(period: (nil, nil), unsearched: [], isOfCopy: false, at: 0).text(in: english)
-        #expect(shown.entries.isEmpty == isLeftOut)
-        #expect(text.contains("(incomplete)") == isLeftOut)
-        #expect(text.contains("outside the published catalogue") == isLeftOut)
+        #expect(shown.unlisted.count + shown.earlier.count == 1)
+        #expect(text == empty.text(in: english))
         #expect(text.contains("if they matched nobody"))
-        #expect(!text.contains("secret"))
-        #expect(shown.report(gaps: []).body["linesLeftOut"]?.bool == isLeftOut)
+        #expect(text.contains("outside the published catalogue are left out"))
+        #expect(empty.sections.map(\.notes.count) == [1, 1])
     }
 
     @Test func unnamedAndDeletedAgenciesCannotBeToldApartOrCounted() throws {
