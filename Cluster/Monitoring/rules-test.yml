@@ -263,3 +263,60 @@ tests:
               cause: the last drill has failed, or none has passed for two days
               command: "on n2: journalctl -u kho-drill"
       - {eval_time: 12m, alertname: KhoArchive}
+
+  - name: of two archives that lag and get a gap, only that of release 0.5.0 raises its alerts
+    interval: 1m
+    input_series:
+      - {series: 'kho_archive_lag_seconds{job="kho",instance="n1"}', values: '5x9 60+60x9 5x70'}
+      - {series: 'kho_archive_gaps_total{job="kho",instance="n1"}', values: '0x19 1x70'}
+      - {series: 'kho_archive_lag_seconds{job="kho",instance="n2"}', values: '5x9 60+60x9 5x70'}
+      - {series: 'kho_archive_gaps_total{job="kho",instance="n2"}', values: '0x19 1x70'}
+      - {series: 'kho_archive_health{job="kho",instance="n2",check="lag"}', values: '0x11 1x7 0x70'}
+    alert_rule_test:
+      - {eval_time: 12m, alertname: KhoArchiveLags}
+      - eval_time: 18m
+        alertname: KhoArchiveLags
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kho, instance: n1}
+            exp_annotations:
+              summary: n1 has not stored its archive for over two minutes
+              cause: the far store or the unit kho-archive is down, or the archive's folder fails
+              command: journalctl -u kho-archive
+      - {eval_time: 21m, alertname: KhoArchiveLags}
+      - {eval_time: 18m, alertname: KhoArchiveGap}
+      - eval_time: 25m
+        alertname: KhoArchiveGap
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kho, instance: n1}
+            exp_annotations:
+              summary: the archive of n1 has a new gap
+              cause: the node installed a snapshot, or could not write its folder for too long
+              command: systemctl start kho-backup
+      - {eval_time: 85m, alertname: KhoArchiveGap}
+
+  - name: in release 0.5.0 the first drill passes after 50 hours, and then only those of another node
+    interval: 30m
+    input_series:
+      - {series: 'kho_archive_lag_seconds{job="kho",instance="n1"}', values: '0x200'}
+      - {series: 'kho_archive_drill_timestamp_seconds{job="kho",instance="n1"}', values: '_x100 180000x100'}
+      - {series: 'kho_archive_drill_timestamp_seconds{job="kho",instance="n2"}', values: '_x100 180000+1800x100'}
+    alert_rule_test:
+      - {eval_time: 47h, alertname: KhoDrillOld}
+      - eval_time: 49h
+        alertname: KhoDrillOld
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kho}
+            exp_annotations:
+              summary: a node's archive has passed no drill for 48 hours
+              cause: the drill fails, or kho-drill.timer is not enabled
+              command: journalctl -u kho-drill
+      - {eval_time: 51h, alertname: KhoDrillOld}
+      - {eval_time: 97h, alertname: KhoDrillOld}
+      - eval_time: 99h
+        alertname: KhoDrillOld
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kho}
+            exp_annotations:
+              summary: a node's archive has passed no drill for 48 hours
+              cause: the drill fails, or kho-drill.timer is not enabled
+              command: journalctl -u kho-drill
