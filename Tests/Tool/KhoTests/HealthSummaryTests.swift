@@ -11,8 +11,8 @@ import Testing
 @Suite struct HealthSummaryTests {
     private typealias Summary = ClusterStatus.Summary
 
-    /// Three voters and a query node. The first voter says `first` and the query node `query`; both override the rest.
-    private func look(first: Document = [:], query: Document = [:], down: Int = 0) -> ClusterStatus {
+    /// Three voters and the query nodes. The first voter says `first` and they say `query`; both override the rest.
+    private func look(first: Document = [:], query: Document = [:], queries: Int = 1, down: Int = 0) -> ClusterStatus {
         func node(_ role: String, _ more: Document) -> Result<Document, KhoError> {
             let usual: Document = [
                 "level": 4, "knownLevel": 4, "backups": BackupStatus().document,
@@ -22,9 +22,10 @@ import Testing
             let members: [Document.Member] = parts.flatMap { $0.members ?? [] }
             return .success(.object(members))
         }
-        var nodes = [node("leader", first), node("follower", [:]), node("follower", [:]), node("learner", query)]
+        var nodes = [node("leader", first), node("follower", [:]), node("follower", [:])]
+        for _ in 0..<queries { nodes.append(node("learner", query)) }
         for index in 0..<down { nodes[index + 1] = ClusterStatusTests.refused }
-        return ClusterStatusTests.look(nodes, learners: 1)
+        return ClusterStatusTests.look(nodes, learners: queries)
     }
 
     private func backedUp(hours: Int64) -> Document {
@@ -45,8 +46,12 @@ import Testing
     }
 
     @Test func aClusterServesWithAQuorumAndAQueryNode() {
-        #expect(line(look().serving) == "yes: query nodes: q4; tolerates 1 failure")
-        #expect(line(look(down: 1).serving) == "yes: query nodes: q4; tolerates 0 failures")
+        var log = NodeStatus.Disclosures()
+        log.trouble = "why"
+        #expect(line(look(queries: 2).serving) == "yes: query nodes: q4, q5; tolerates 1 failure")
+        #expect(line(look(queries: 2, down: 1).serving) == "yes: query nodes: q4, q5; tolerates 0 failures")
+        #expect(line(look().serving) == "yes: query nodes: q4; tolerates 0 failures")
+        #expect(look(query: ["disclosures": log.document]).serving.verdict == .warn)
         #expect(look(down: 2).serving.verdict == .no)
         #expect(line(look(query: ["damage": "why"]).serving) == "NO: no query node takes clients")
         #expect(look(first: ["alarms": ["LOW_SPACE"]]).serving.verdict == .warn)
@@ -57,6 +62,13 @@ import Testing
         #expect(line(look().restorable) == "NO: no node that answers knows of a backup")
         #expect(line(look(first: backedUp(hours: 2)).restorable) == "yes: the newest backup is 2h 00m old; " + later)
         #expect(look(first: backedUp(hours: 27)).restorable.verdict == .warn)
+    }
+
+    @Test func aSilentNodeMayKnowMore() {
+        #expect(look(down: 1).restorable.verdict == .warn)
+        #expect(look(first: backedUp(hours: 2), down: 1).restorable.verdict == .warn)
+        #expect(look(first: archiving { _ in }, down: 1).restorable.verdict == .yes)
+        #expect(look(query: archiving { _ in }).restorable.verdict == .warn)
     }
 
     @Test func aFailedDrillOutweighsAFreshBackup() {
@@ -94,7 +106,7 @@ import Testing
                 on: Terminal(outputIsTerminal: true), in: Localization(language))
         }
         let expected = """
-            Serving?      yes  query nodes: q4; tolerates 1 failure
+            Serving?      yes  query nodes: q4; tolerates 0 failures
             Restorable?   NO   no node that answers knows of a backup
             Accountable?  yes  reads of personal data are logged
 

@@ -36,7 +36,13 @@ extension ClusterStatus {
         if let failed = [quorum, oneCluster].first(where: { !$0.holds }) { return Summary(.no, [failed.finding]) }
         guard clients.holds, !clients.warns else { return Summary(.no, [clients.finding]) }
         guard space.holds else { return Summary(.warn, [space.finding]) }
-        let tolerated = Self.counted(max(0, workingVoters - majority), "failure")
+        let queries = nodes.filter(canServe)
+        // Such a node refuses all reads of personal data.
+        if let log = disclosures, !log.holds, queries.contains(where: { $0.replica?.disclosures?.trouble != nil }) {
+            return Summary(.warn, [log.finding])
+        }
+        let spares = min(workingVoters - majority, queries.count - 1)
+        let tolerated = Self.counted(max(0, spares), "failure")
         return Summary(.yes, [clients.finding, "tolerates \(tolerated)"])
     }
 
@@ -44,17 +50,19 @@ extension ClusterStatus {
     var restorable: Summary {
         let archived = archiveHealth.restoration
         if let archived, !archived.holds { return Summary(.no, [archived.finding]) }
+        // Only the node that takes backups or archives knows of them.
+        let isPartial = nodes.contains { $0.replica == nil }
         guard newestBackup != nil || archiveHealth.hasBackup else {
             guard nodeSilentOnBackups == nil else { return Summary(.warn, [backup.finding]) }
-            return Summary(.no, ["no node that answers knows of a backup"])
+            return Summary(isPartial ? .warn : .no, ["no node that answers knows of a backup"])
         }
         var reasons = Array(backupKeyWarnings.prefix(1))
         if let newest = newestBackup {
             reasons.append("the newest backup is \(HumanText.duration(seconds: Int(newest.age))) old")
         }
         reasons.append(archived?.finding ?? "no node that answers archives later writes")
-        let warns = backup.warns || archived?.warns == true
-        return Summary(warns ? .warn : .yes, reasons)
+        let isArchiveInDoubt: Bool = archived?.warns ?? (isPartial || archive != nil)
+        return Summary(backup.warns || isArchiveInDoubt ? .warn : .yes, reasons)
     }
 
     /// Whether reads of personal data and administrators' actions are recorded, and deleted records go.
