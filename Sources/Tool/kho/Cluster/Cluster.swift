@@ -49,7 +49,7 @@ struct ClusterCommand: ParsableCommand {
     struct Health: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Check that the cluster serves clients, can be restored, and logs reads of personal data.",
-            discussion: "Exit status 2 if a check fails. A warning is no failure.")
+            discussion: "Exit status 2 if a check fails. With --strict a warning counts too.")
         @Flag(help: "Count warnings as failures, such as an old or missing backup.")
         var strict: Bool = false
         @Flag(help: "On a terminal, also show the checks that pass.")
