@@ -27,6 +27,8 @@ package struct ArchiveDrill {
     private(set) var logs: MarkCheck
     /// What the drill cannot judge, and the accepted losses.
     package private(set) var warnings: [Message] = []
+    /// Whether the drill has found no fault, and has failed only because there was nothing to compare yet.
+    package private(set) var isPremature: Bool = false
 
     /// Milliseconds for which a backup or a mark may be ahead of the pieces.
     private static let lagMillisecondsMax: Int64 = Limits.archiveLagSecondsMax * 1_000
@@ -99,6 +101,7 @@ package struct ArchiveDrill {
                     """)
         }
         guard comparedDigests + comparedBackups > 0 else {
+            isPremature = true
             throw .checkFailed(
                 "the archive has nothing to compare: it ends with \(cluster.end.phrase)",
                 remedy: "repeat the command in two minutes; if it fails again, see kho cluster health")

@@ -55,14 +55,9 @@ extension ArchiveCommand {
                 own = try LocalDrill(node: node.name, settings, copy: place.folder, key: key)
                 archive.choice.clusterID = own?.stored.cluster.description
             }
-            do throws(CommandError) {
-                let drill: ArchiveDrill = try pass(place.folder, archive, key: key, own: own, node: node)
-                try own?.note(drill)
-                output.print(drill.report(seconds: Int(MonotonicTime.now().milliseconds(since: began) / 1_000) + 1))
-            } catch {
-                if error.status == .checkFailed { own?.noteFailure() }
-                throw error
-            }
+            let drill: ArchiveDrill = try pass(place.folder, archive, key: key, own: own, node: node)
+            try own?.note(drill)
+            output.print(drill.report(seconds: Int(MonotonicTime.now().milliseconds(since: began) / 1_000) + 1))
         }
 
         /// Only a drill of all days can fail: one that has skipped some is repeated.
@@ -79,6 +74,7 @@ extension ArchiveCommand {
                 for warning in warnings { StandardStreams.warn(warning) }
             }
             while true {
+                var isPremature: Bool = false
                 do throws(CommandError) {
                     try own?.checkPieces(on: days)
                     let inventory = try Self.inventory(of: path, key: key, days: days)
@@ -88,13 +84,16 @@ extension ArchiveCommand {
                     let place: ArchiveScratch
                     if let made = folder { place = made } else { place = try makeScratch(for: inventory, node: node) }
                     folder = place
-                    defer { warnings = drill.uncheckedEnds + drill.warnings.abridged }
+                    defer {
+                        warnings = drill.uncheckedEnds + drill.warnings.abridged
+                        isPremature = drill.isPremature
+                    }
                     try drill.run(in: place.path)
                     return drill
                 } catch {
+                    // Also before a repetition: if that has no result, the next drill must not pass by another day.
+                    if error.status == .checkFailed, !isPremature { own?.noteFailure() }
                     guard error.status == .checkFailed, !days.skippedFolders.isEmpty else { throw error }
-                    // If the repetition has no result, the next drill must not pass by reading another day.
-                    own?.noteFailure()
                     StandardStreams.note("the drill has found a fault, and is repeated with all days")
                     days = .all
                     warnings = []
