@@ -78,13 +78,10 @@ extension ProcessTests {
         try half.repeatWithoutResuming(after: resumed)
     }
 
-    @Test func aChangedRecordStopsAResumptionUnlessItIsKept() async throws {
+    @Test func aResumedImportCountsACorrectionAndKeepsIt() async throws {
         let half: HalfImported = try await HalfImported(), user: StartedFolder = half.user
         try user.expect(user.run("update", "d", "k1", "name=Corrected", "--context", "owner"))
-        let refused: CommandResult = try half.resume()
-        #expect(refused.status == 65)
-        #expect(refused.errors.contains("deleted since: 1\n"))
-        try user.expect(user.run("import", "d", "-f", half.file, "--context", "owner", "--resume", "--keep-changes"))
+        #expect(try user.expect(half.resume()).errors.contains("deleted since: 1\n"))
         #expect(try user.expect(user.run("get", "d", "k1", "--context", "owner")).output.contains("Corrected"))
     }
 

@@ -7,24 +7,37 @@ import Tabular
 
 /// Finds out whether the records of an interrupted import are still as it wrote them, since `--resume` skips their
 /// lines. A record is so if its last change has one of the import's log indexes. No value is read.
-package enum ResumptionCheck {
+package struct ResumptionCheck {
     private static let keysPerRead: Int = 1_000
 
-    /// The number of written records that were changed or deleted since; nil if the caller may not know.
+    /// The records that the import wrote.
+    let written: Int
+    /// Those that exist.
+    var present: Int = 0
+    /// Those that nobody has written since.
+    var intact: Int = 0
+
+    /// The records that were changed or deleted since.
+    package var changed: Int { max(0, written - intact) }
+
+    /// Whether most records are gone, or all of several have changed. Less than that is ordinary work on the dataset.
+    package var looksUndone: Bool { present * 2 < written || (intact == 0 && written > 1) }
+
+    /// Nil if the caller may not know.
     ///
     /// - Parameter state: of an import that has written records.
-    package static func changedRecords(
+    package static func run(
         of file: String, _ state: ImportState, _ dataset: DatasetDescription, _ client: KhoClient, timeout: Duration
-    ) async throws(CommandError) -> Int? {
+    ) async throws(CommandError) -> ResumptionCheck? {
         // Only a caller from which nothing is hidden gets the figures, and the indexes of changes.
         guard dataset.summary?.figures != nil, dataset.actions.contains(.get) else { return nil }
         let progress = state.progress
         let rows = try await OpenedFile.at(file, state, dataset, client, needsKeys: false).records
         let options = ReadOptions(fields: [], deadline: timeout)
-        var intact = 0
+        var check = ResumptionCheck(written: progress.written)
         while true {
             let keys = try nextKeys(of: rows, through: progress.line, file: file)
-            if keys.isEmpty { return max(0, progress.written - intact) }
+            if keys.isEmpty { return check }
             let records: [Record?]
             do throws(KhoError) { records = try await client.multiGet(keys, from: dataset.id, options).value } catch {
                 // Such as a daily limit, which does not keep the caller from writing.
@@ -33,7 +46,8 @@ package enum ResumptionCheck {
             }
             for case let record? in records {
                 guard let index = record.modifiedAt?.rawValue else { return nil }
-                if index >= (progress.firstIndex ?? 0), index <= progress.index { intact += 1 }
+                check.present += 1
+                if index >= (progress.firstIndex ?? 0), index <= progress.index { check.intact += 1 }
             }
         }
     }

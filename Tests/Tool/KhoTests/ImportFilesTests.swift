@@ -64,6 +64,13 @@ import Testing
         #expect(!open.contains("1234"))
     }
 
+    @Test func ordinaryWritesDoNotLookLikeAnUndo() {
+        #expect(ResumptionCheck(written: 100, present: 3, intact: 3).looksUndone)
+        #expect(ResumptionCheck(written: 100, present: 100, intact: 0).looksUndone)
+        #expect(!ResumptionCheck(written: 100, present: 90, intact: 40).looksUndone)
+        #expect(!ResumptionCheck(written: 1, present: 1, intact: 0).looksUndone)
+    }
+
     @Test func noProgressIsSavedAfterARejectIsLost() throws {
         let files = try ImportFiles(fresh, at: statePath, rejects: "/dev/full")
         #expect(throws: FileError.self) { try files.write([Self.reject(2)]) }

@@ -223,26 +223,30 @@ struct ImportCommand: AsyncParsableCommand {
 
     private static let groupsMax = 10
 
-    /// Refuses if the settled records are no longer as they were written, and warns if the writer may not know.
+    /// Refuses if the settled records were undone. Warns if some have changed, or the writer may not know.
     private func checkResumption(
         _ state: ImportState, of dataset: DatasetDescription, by client: KhoClient
     ) async throws(CommandError) {
-        var changed: Int? = 0
-        if state.progress.written > 0, !keepChanges {
-            changed = try await ResumptionCheck.changedRecords(
-                of: file, state, dataset, client, timeout: transfer.timeout.duration)
+        let isChecked = state.progress.written > 0 && !keepChanges
+        var check: ResumptionCheck?
+        if isChecked {
+            check = try await ResumptionCheck.run(of: file, state, dataset, client, timeout: transfer.timeout.duration)
         }
-        if let changed, changed > 0 {
-            let count = HumanText.grouped(changed)
-            throw .badData(
-                "records of the earlier lines that were undone, changed or deleted since: \(count)",
-                remedy: "repeat the command without --resume to write them again, or with --keep-changes to leave them")
+        if let check, check.changed > 0 {
+            let count = HumanText.grouped(check.changed)
+            let finding: Message = "records of the earlier lines that were undone, changed or deleted since: \(count)"
+            let cost: Message = "an import without --resume writes them again, also over corrections and erasures"
+            if check.looksUndone {
+                throw .badData(finding, details: [cost], remedy: "--keep-changes to go on and leave them as they are")
+            }
+            StandardStreams.warn(finding)
+            StandardStreams.note(cost)
         }
         if state.isMirror {
             StandardStreams.warn("--resume removes no records: repeat the command with --mirror afterwards")
         }
         StandardStreams.note("continuing after line \(HumanText.grouped(state.progress.line))")
-        guard changed == nil else { return }
+        guard isChecked, check == nil else { return }
         StandardStreams.warn("if the earlier lines' records were undone or deleted since, import again without --resume")
     }
 
