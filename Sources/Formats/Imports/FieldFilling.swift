@@ -14,6 +14,8 @@ package final class FieldFilling: RecordSource {
 
     /// Records of the file that were passed over so far, since they are absent or there is nothing to fill.
     package private(set) var skipped: Int = 0
+    /// Those of them that have an empty field, for which the file has no value either.
+    package private(set) var leftEmpty: Int = 0
     private let rows: any RecordSource
     private let dataset: DatasetID
     private let targets: [[UInt8]: Target]
@@ -59,6 +61,7 @@ package final class FieldFilling: RecordSource {
             record.values.removeAll { !empty.contains($0.0) || $0.1 == Value.null }
             if !record.values.isEmpty { return (row.line, .record(record)) }
             skipped += 1
+            if !empty.isEmpty { leftEmpty += 1 }
         }
         return nil
     }

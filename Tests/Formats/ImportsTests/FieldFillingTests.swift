@@ -35,6 +35,7 @@ import Testing
         #expect(first == RecordMapping.Outcome.record(filled))
         #expect(second == nil)
         #expect(filling.skipped == 2)
+        #expect(filling.leftEmpty == 1)
         let write = filling.plannedWrite(filled)
         #expect(write.kind == .update)
         #expect(write.condition == WriteCondition.modifiedAt(LogIndex(7)))

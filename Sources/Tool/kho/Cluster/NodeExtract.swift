@@ -175,7 +175,7 @@ extension NodeCommand {
                     let known = dataset.schema.fields.map(\.name).joined(separator: ", ")
                     throw .badData(
                         "dataset \(dataset.code) has no field \"\(name)\"", details: ["its fields: \(known)"],
-                        remedy: "repeat the command with one of these fields")
+                        remedy: "one of these fields, or a moment or backup from before the field was deleted")
                 }
                 ids.append(field.id)
             }

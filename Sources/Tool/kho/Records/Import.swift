@@ -132,7 +132,9 @@ struct ImportCommand: AsyncParsableCommand {
         bar.finish()
         if let statePath { unlink(statePath) }
         tell(summary.rejects, summary.progress.rejected)
-        if let skipped = filling?.skipped, skipped > 0 {
+        if let filling, filling.leftEmpty > 0, summary.progress.written == 0 {
+            StandardStreams.warn("the file has no value for the empty fields; is it from before their deletion?")
+        } else if let skipped = filling?.skipped, skipped > 0 {
             StandardStreams.note("records of the file that are absent or need no value: \(HumanText.grouped(skipped))")
         }
         let removed = try await removal?.finish(&summary, isDryRun: dryRun)
