@@ -137,7 +137,11 @@ struct ImportCommand: AsyncParsableCommand {
         } else if let skipped = filling?.skipped, skipped > 0 {
             StandardStreams.note("records of the file that are absent or need no value: \(HumanText.grouped(skipped))")
         }
-        let removed = try await removal?.finish(&summary, isDryRun: dryRun)
+        let removed: Int?
+        do { removed = try await removal?.finish(&summary, isDryRun: dryRun) } catch var failure as CommandError {
+            if let indexes = files.indexes.sentence(isComplete: false) { failure.details.append(indexes) }
+            throw failure
+        }
         if summary.duplicates > 0 { tellWayPastDuplicates(dataset) }
         if dryRun { tellUnchecked(dataset) }
         report(summary, dataset, input, removal, removed)
