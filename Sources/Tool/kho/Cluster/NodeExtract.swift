@@ -29,7 +29,7 @@ extension NodeCommand {
         @Option(help: ArgumentHelp("Dataset code.", valueName: "code"))
         var dataset: String
         @OptionGroup var moment: MomentOptions
-        @Option(help: ArgumentHelp("Fields to write, comma-separated (default: all visible).", valueName: "names"))
+        @Option(help: ArgumentHelp("Write only these fields, comma-separated.", valueName: "names"))
         var fields: String?
         @Option(
             name: .customLong("to"), help: ArgumentHelp("File to write (default: standard output).", valueName: "file"),
@@ -149,6 +149,7 @@ extension NodeCommand {
             if context == nil { StandardStreams.note("OWNER is the context of a system of agency \(records.owner)") }
             guard chosen == nil else { return }
             StandardStreams.note("kho cluster verify then shows the content digest \(records.content)")
+            guard definition == nil else { return }
             StandardStreams.warn(
                 "that import takes back later corrections and deletions; for a deleted field, extract with --fields")
         }
