@@ -12,10 +12,14 @@ package struct RunChoice {
 
     /// Oldest first. The first has the number 1.
     private let runs: [WriteRuns.Run]
+    /// The number of earlier runs that are left out.
+    private let earlier: Int
 
     /// - Parameter writer: `AGENCY/SYSTEM`; nil for every writer.
     init(_ runs: WriteRuns, by writer: String?) {
-        self.runs = Array(runs.all.filter { writer == nil || $0.principal == writer }.suffix(Self.runsMax))
+        let all = runs.all.filter { writer == nil || $0.principal == writer }
+        self.runs = Array(all.suffix(Self.runsMax))
+        earlier = max(0, all.count - Self.runsMax)
     }
 
     /// Lists the runs of the last 24 hours on the standard error, and asks for one. Throws `CommandError`.
@@ -32,6 +36,10 @@ package struct RunChoice {
             throw CommandError.checkFailed("the last 24 hours have no such write to \(code)", remedy: sinceAdvice)
         }
         StandardStreams.writeError(asItIs: choice.report.rendered(.table))
+        if choice.earlier > 0 {
+            let count = HumanText.grouped(choice.earlier)
+            StandardStreams.note("earlier runs that only kho archive writes lists: \(count)")
+        }
         StandardStreams.prompt("type the number of the run to undo:")
         let answer = readLine() ?? ""
         CommandClock.restart()

@@ -65,6 +65,14 @@ package struct UndoReport {
         for (list, codes) in plan.missingCodes.sorted(by: { $0.key < $1.key }) { announce(codes, of: list) }
     }
 
+    /// For a period that was chosen as one run: its principal may have written by other connections meanwhile.
+    package func warnOfOtherRuns() {
+        let others = plan.runs.all.count - 1
+        guard others > 0 else { return }
+        StandardStreams.warn(
+            "other runs of this principal in the same period that are undone too: \(HumanText.grouped(others))")
+    }
+
     private func announce(_ codes: [String: Int], of list: String) {
         StandardStreams.warn("these codes have left the list \(list), so their records cannot be restored:")
         for (code, count) in codes.sorted(by: { $0.key < $1.key }) {

@@ -79,6 +79,7 @@ struct DatasetUndo: AsyncParsableCommand {
         scratch.remove()
         let report: UndoReport = .init(plan)
         report.announce()
+        if period == nil { report.warnOfOtherRuns() }
         if !dryRun, plan.changes > 0 { try confirm(plan.changes) }
         let list: OutputFile? = try rejects.map { try OutputFile($0, isPrivate: true) }
         if let rejects { scratch.remove(onInterruption: OutputFile.part(of: rejects)) }
