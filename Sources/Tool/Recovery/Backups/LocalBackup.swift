@@ -66,7 +66,7 @@ package final class LocalBackup {
         let client = try client(timeout)
         defer { client.close() }
         if reliesOnStore, !alwaysVerifies, let cluster = try? await client.clusterID(), try isCovered(cluster) {
-            StandardStreams.note("no backup is due: today has one, and the archive has the later writes")
+            StandardStreams.note("no backup is due: today has a verified one; --verify takes another")
             return
         }
         let backup = try await BegunBackup(client, node: configuration.name)
@@ -85,7 +85,12 @@ package final class LocalBackup {
 
     /// Whether the node archives now, and its pieces continue a verified backup of today.
     private func isCovered(_ cluster: ClusterID) throws(CommandError) -> Bool {
-        guard PendingRounds.read(of: configuration.name, in: ArchiveFolder(folder.path)) != nil else { return false }
+        let series = ArchiveFolder(folder.path).series(of: folder.node, cluster: cluster, in: .pieces)
+        var status = stat()
+        guard let last = try? series.last(), stat(series.folder.path(of: last), &status) == 0 else { return false }
+        // Even an idle node writes a piece every minute, if it follows a leader and its archive works.
+        let age: Int64 = now - Int64(status.st_mtim.tv_sec) * 1_000
+        guard age < 300_000 else { return false }
         let hasBackup = try hasVerifiedToday(of: cluster)
         return hasBackup && !archiveNeedsBackup(of: cluster)
     }
@@ -177,7 +182,9 @@ package final class LocalBackup {
         let expired = BackupFolder.surplus(found.withDropped(entries), keep: keep, now: now, countingToday: forNew)
         for entry in expired where !forNew && !entries.contains(entry) { found.remove(entry) }
         var surplus = BackupFolder.surplus(entries, keep: keep, now: now, countingToday: forNew)
-        if reliesOnStore, hasPassedDrill(of: backup.cluster) {
+        // The store keeps a backup for `keep_days`.
+        let storeDays: Int = configuration.archive?.keepDays ?? 0
+        if reliesOnStore, keep.days <= storeDays, hasPassedDrill(of: backup.cluster) {
             surplus = expired + found.spare(among: entries, now: now)
         }
         for entry in surplus where unlink(folder.path + "/" + entry.name) == 0 {
