@@ -22,10 +22,12 @@ import Testing
     /// `/proc` stands for another disk.
     @Test func theReserveIsThatOfWhatSharesTheDisk() throws {
         let plain = try node()
-        let archiving = try node("archive.folder = \"\(root.path)\"")
+        let sending = try node("archive.folder = \"\(root.path)\"")
+        let archiving = try node("archive.folder = \"\(root.path)\"\narchive.outbox = false")
         let mebibyte = 1 << 20
         #expect(BackupReserve(in: root.path, of: plain)?.bytes == 4 * mebibyte)
         #expect(BackupReserve(in: root.path, of: archiving)?.bytes == 7 * mebibyte)
+        #expect(BackupReserve(in: root.path, of: sending)?.bytes == 6 * mebibyte)
         #expect(BackupReserve(in: "/proc", of: archiving)?.bytes == nil)
     }
 
