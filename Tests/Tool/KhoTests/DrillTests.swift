@@ -203,6 +203,14 @@ import Testing
         }
     }
 
+    @Test func anUnansweredFileHidesNoChangedOne() throws {
+        unlink(lines[0])
+        symlink(lines[0], lines[0])
+        let sound = try FileAccess.bytes(pieces[0])
+        try FileAccess.replace(pieces[0], sound.dropLast() + [~sound[sound.count - 1]])
+        expectFailure(naming: String(pieces[0].dropFirst(archive.folder.count + 1)))
+    }
+
     @Test func aCopyThatCannotBeListedDiffersFromAnEmptyOne() throws {
         let far = archive.scratch + "/far"
         try FileAccess.makeFolders(far)

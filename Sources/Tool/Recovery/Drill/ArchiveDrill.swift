@@ -71,24 +71,25 @@ package struct ArchiveDrill {
     package mutating func run(in scratch: String, now: Int64 = WallClock.now()) throws(CommandError) {
         if let fork = cluster.fork { throw fork.error }
         do throws(CommandError) { try local?.checkBackups(of: cluster) } catch {
-            try requireAnswers(inventory.faults.map(files.loss))
+            try requireAnswers(inventory.faults.filter { $0.isUnanswered }.map(files.loss))
             throw error
         }
         files.run(now: now)
         warnings += files.warnings
         try requireAnswers(files.losses)
         do throws(ReplayError) { try replay(in: scratch, now: now) } catch {
-            if case .damaged(let fault, _) = error { try requireAnswers([files.loss(fault)]) }
+            if case .damaged(let fault, _) = error { try requireAnswers([files.loss(fault)] + files.losses) }
             let failure: CommandError = CommandError(error)
             guard failure.status == .checkFailed else { throw failure }
             faults += [failure.message] + failure.details
         }
-        try requireAnswers(losses + logs.losses)
         for (loss, since) in logs.lacks {
             let isOnItsWay: Bool = abs(now - since.milliseconds) <= Self.lagMillisecondsMax && !acceptsLosses
             if isOnItsWay { warnings.append(loss.message) } else { losses.append(loss) }
         }
-        judge(files.losses + losses + logs.losses)
+        let found: [Loss] = files.losses + losses + logs.losses
+        try requireAnswers(found)
+        judge(found)
         warnings += logs.missed.map { "the archive has no disclosure log of \($0), so its marks were not compared" }
         var told: Set<String> = []
         guard faults.isEmpty else {
@@ -108,13 +109,15 @@ package struct ArchiveDrill {
         }
     }
 
-    /// Throws if the store has not answered for one of these files, which then is neither lost nor accepted as lost.
-    /// In a folder that is the final place, such a file is lost.
+    /// Throws if the store has not answered for one of these files, unless the drill fails for another reason anyway.
+    /// Such a file is never accepted as lost, except in a folder that is the final place.
     private func requireAnswers(_ found: [Loss]) throws(CommandError) {
-        let silent = found.filter { $0.isUnanswered && !accepted.ids.contains($0.id) }
-        guard silent.isEmpty || local?.hasOutbox == false else {
-            throw .unanswered(inventory.folder, details: silent.map { $0.message })
-        }
+        let new = found.filter { !accepted.ids.contains($0.id) }
+        let silent = new.filter { $0.isUnanswered }
+        if silent.isEmpty || local?.hasOutbox == false { return }
+        let failsAnyway = !faults.isEmpty || silent.count < new.count
+        if failsAnyway, !acceptsLosses { return }
+        throw .unanswered(inventory.folder, details: silent.map { $0.message })
     }
 
     private mutating func judge(_ found: [Loss]) {

@@ -1,5 +1,6 @@
 import Console
 import Core
+import Glibc
 import Localization
 import Replay
 
@@ -12,11 +13,20 @@ extension CommandError {
     }
 }
 
+extension FileAccess {
+    /// Whether a file that could not be read is neither absent nor forbidden to this user.
+    static func isUnanswered(_ path: String) -> Bool {
+        guard access(path, R_OK) != 0 else { return true }
+        let code: Int32 = errno
+        return code != ENOENT && code != ENOTDIR && code != EACCES
+    }
+}
+
 extension ArchiveFault {
     /// Whether the file cannot be read although it may be there, as in the mount of a store that is down. Blocks.
     package var isUnanswered: Bool {
         switch cause {
-        case .piece(.frames(.unreadable)), .backup(.unreadable): return !FileAccess.isMissing(path)
+        case .piece(.frames(.unreadable)), .backup(.unreadable): return FileAccess.isUnanswered(path)
         default: return false
         }
     }

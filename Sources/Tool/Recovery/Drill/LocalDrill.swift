@@ -62,7 +62,7 @@ package struct LocalDrill {
             let bytes: Int? = Self.status(path)?.st_size
             // The node may have let it expire meanwhile.
             guard let own = Self.status(stored.folder.path(of: piece)), own.st_size != bytes else { continue }
-            guard bytes != nil || FileAccess.isMissing(path) else {
+            guard bytes != nil || !FileAccess.isUnanswered(path) else {
                 throw .unanswered(copy.path, details: [Message.verbatim(path)])
             }
             absent.append(piece.description)

@@ -98,8 +98,8 @@ struct MarkCheck {
             switch fault {
             case .unreadable(let piece, .frames(.unreadable)) where piece.day < firstKept: break
             case .unreadable(let piece, .frames(.unreadable)):
-                let isThere = !FileAccess.isMissing(folder.path(of: piece))
-                losses.append(Loss(id: piece.description, message: fault.message, isUnanswered: isThere))
+                let isSilent = FileAccess.isUnanswered(folder.path(of: piece))
+                losses.append(Loss(id: piece.description, message: fault.message, isUnanswered: isSilent))
             case .unreadable(let piece, _): losses.append(Loss(id: piece.description, message: fault.message))
             case .missing(let bytes, let piece):
                 let earliest: LocalDay? = file.pieces.prefix { $0 != piece }.last?.day ?? began
