@@ -21,7 +21,9 @@ extension ArchiveCommand {
     struct Lifecycle: ParsableCommand {
         static let configuration: CommandConfiguration = .init(
             abstract: "Print the S3 lifecycle rules of the archive's bucket, as JSON.")
-        @Argument(help: "Configuration files of all nodes that archive.", completion: .file(extensions: ["toml"]))
+        @Argument(
+            help: "Configuration files of all nodes that archive into the bucket, and of former ones.",
+            completion: .file(extensions: ["toml"]))
         var files: [String]
 
         func run() throws {

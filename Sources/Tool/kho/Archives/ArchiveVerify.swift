@@ -19,9 +19,9 @@ extension ArchiveCommand {
                 digests, the newest backup, and the disclosure logs with their marks. Exit status 2 if a file is \
                 missing or changed, or if nothing was compared.
 
-                It reads every piece. Only --local detects a transport that discards files, and counts for kho cluster health.
+                Only --local detects a transport that discards files, and counts for kho cluster health.
 
-                After a drill of a far copy has passed, --local reads only the recent days and one older day.
+                It reads every piece, but with --local only the recent days and one older day once a far copy has passed.
                 """)
         @Argument(help: "Directory of the archive.", completion: .directory)
         var directory: String?
