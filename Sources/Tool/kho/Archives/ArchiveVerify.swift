@@ -21,7 +21,8 @@ extension ArchiveCommand {
 
                 Only --local detects a transport that discards files, and counts for kho cluster health.
 
-                It reads every piece, but with --local only the recent days and one older day once a far copy has passed.
+                It reads every piece, but with --local only the recent days and one older day once a far copy \
+                has passed.
                 """)
         @Argument(help: "Directory of the archive.", completion: .directory)
         var directory: String?
