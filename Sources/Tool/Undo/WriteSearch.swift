@@ -52,7 +52,9 @@ package struct WriteSearch {
             throw .badData(Message("the archive has no dataset \(code) in this period").suggesting(code, among: codes))
         }
         if let first = cluster.periods.first?.start, first.index > LogIndex(0), period.begins(by: first) {
-            omissions.append("the archive begins after \(first.phrase); earlier writes are not listed")
+            let lack: Message = "the archive begins after \(first.phrase); earlier writes are not listed"
+            let hint: Message = "if this is a node's folder, a mount of the off-site store may have earlier backups"
+            omissions.append("\(lack); \(hint)")
         }
         for gap in cluster.gaps where period.begins(by: gap.end) && !period.isOver(at: gap.start) {
             guard gap.start.index < settled.index else { continue }
