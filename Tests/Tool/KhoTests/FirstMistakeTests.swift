@@ -68,4 +68,10 @@ import Testing
         let many = error([], visible: (1...11).map { "list-\($0)" })
         #expect(many.details.first?.description.hasSuffix("list-10, … (kho dataset list)") == true)
     }
+
+    @Test func noAdviceRepeatsACommandWithAnotherDataset() {
+        let error = CommandError.unknownDataset("thue-2025", visible: ["thue-2026"], remedy: nil)
+        #expect(error.message.description.contains("thue-2026"))
+        #expect(error.remedy?.description.contains("thue-2026") == false)
+    }
 }

@@ -10,7 +10,7 @@ extension KhoClient {
     /// The dataset of this code as the caller sees it. An unknown one and one of which the caller sees nothing give the same error, which
     /// names the nearest code that the caller does see. Only a listed one is known to exist.
     ///
-    /// - Parameter remedy: for an unknown code, in place of the advice to take a similar one.
+    /// - Parameter remedy: for an unknown code, in place of the advice to check it.
     package func dataset(named code: String, remedy: Message? = nil) async throws(CommandError) -> DatasetDescription {
         let codes: [String]
         do throws(KhoError) {
@@ -57,7 +57,8 @@ extension CommandError {
     static func unknownDataset(_ code: String, visible codes: [String], remedy: Message?) -> CommandError {
         let listed = codes.prefix(listedDatasetsMax).joined(separator: ", ")
         let more = codes.count > listedDatasetsMax ? ", … (kho dataset list)" : ""
-        let nearest: Message? = NearestName.of(code, among: codes).map { "repeat the command with dataset \($0)" }
+        // The command may delete records, so the advice is never to repeat it with a similar code.
+        let nearest: Message? = NearestName.of(code, among: codes).map { _ in "check the code with kho dataset list" }
         return CommandError(
             ErrorCode.notFound.rawValue,
             Message("there is no dataset \(code) that you may see").suggesting(code, among: codes),
