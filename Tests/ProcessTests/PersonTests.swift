@@ -86,7 +86,8 @@ extension ProcessTests {
         #expect(try each("found", of: json(ask("x' OR number <> 'x", as: "so"))) == [:])
         let unmatched = "nothing has this number"
         #expect(try ask("N 1", as: "so").errors.contains(unmatched) && !all.errors.contains(unmatched))
-        #expect(try cluster.run(["disclosure", "search", "--person", "9", "--for-person"]).errors.contains(unmatched))
+        let unread = "nothing in the log has this number"
+        #expect(try cluster.run(["disclosure", "search", "--person", "9", "--for-person"]).errors.contains(unread))
 
         // The office has the same gaps for somebody with records and for somebody without.
         let today = CalendarDate(day: LocalDay(at: WallClock.now()).rawValue)
@@ -156,7 +157,7 @@ extension ProcessTests {
         let partial = try cluster.run(search + ["--timeout", "3s"])
         #expect(partial.status == 2 && partial.output.contains("(incomplete)"), "\(partial.errors)")
         #expect(partial.output.contains("The log of the node \(query.name) could not be searched"))
-        #expect(!partial.errors.contains(unmatched))
+        #expect(!partial.errors.contains(unread))
 
         // So it is in every form of the statistics.
         let sharing = ["report", "sharing", String(today.text.prefix(7)), "--timeout", "3s", "-o", "json"]

@@ -79,7 +79,10 @@ extension DisclosureCommand.Search {
             StandardStreams.tell("  kho disclosure search --person \(shell: person.text) --dataset \(code)")
         }
         let hasLines: Bool = !(shown.entries.isEmpty && shown.unlisted.isEmpty && shown.earlier.isEmpty)
-        if !hasLines, gaps.isEmpty { PersonNumber.warnOfNoMatch() }
+        if !hasLines, gaps.isEmpty {
+            StandardStreams.warn(
+                "nothing in the log has this number: nobody read it, or it is not written as in the records")
+        }
         for node in undecided where !gaps.contains(where: { $0.isFinal && $0.node == node }) {
             StandardStreams.note("if \(node) was a storage node, it showed no records: add --was-storage \(node)")
         }
