@@ -68,6 +68,12 @@ import Testing
         #expect(verdict(node("n1") { ($0.drillAgeSeconds, $0.drillMissed) = (99, ["q1"]) }, node("q1")) == "ok")
     }
 
+    @Test func aStartedRepositoryIsToldToRepeatAFailedDrill() {
+        let failed: ArchiveHealth.Member = node("n1") { $0.drillFailedSeconds = 9 }
+        let health: ArchiveHealth = .init(members: [failed], logs: "tail", drill: "repeat")
+        #expect(health.check?.finding == "the drill of n1 failed 9s ago: repeat")
+    }
+
     @Test func aStartedRepositoryIsSentToItsLogsAndNotToServices() {
         let late: ArchiveHealth.Member = node("n1") {
             ($0.lagSeconds, $0.secondsWithoutBackup, $0.archivingSeconds) = (901, 7_201, 172_801)

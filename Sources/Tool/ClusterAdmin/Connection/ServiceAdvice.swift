@@ -67,6 +67,11 @@ package struct ServiceAdvice: Sendable {
         return "for n1 and q1: kho stop \(shell: folder), then kho start \(shell: folder) --background"
     }
 
+    /// The command that runs the drill of `kho start`; nil for other clusters.
+    var drill: String? {
+        folder.map { Message("kho archive verify --local --config \(shell: $0 + "/n1.toml")").description }
+    }
+
     /// The command that shows the logs of `kho start`; nil for other clusters.
     package var logs: Message? { folder.map { .verbatim(Message("tail \(shell: $0)/*.log").description) } }
 }

@@ -24,6 +24,8 @@ struct ArchiveHealth {
     let members: [Member]
     /// The command that shows the logs of `kho start`, which has no services to name.
     var logs: String? = ServiceAdvice.current.logs?.description
+    /// The command that repeats the drill of `kho start`, whose logs lack a drill that was run by hand.
+    var drill: String? = ServiceAdvice.current.drill
 
     private var storage: [Member] { members.filter { !$0.servesClients && $0.archive != nil } }
     private var best: Member? { storage.min { rank($0) < rank($1) } }
@@ -108,7 +110,7 @@ struct ArchiveHealth {
     private func drillFinding(of member: Member) -> Finding? {
         let name: String = member.name
         if let seconds = member.archive?.drillFailedSeconds {
-            let command: String = logs ?? "journalctl -u kho-drill"
+            let command: String = drill ?? "journalctl -u kho-drill"
             return Finding(text: "the drill of \(name) failed \(Self.age(seconds)) ago: \(command)", fails: true)
         }
         guard member.verdict.drill != .passes else { return nil }
@@ -131,8 +133,8 @@ struct ArchiveHealth {
     }
 
     private var lastDrill: String {
-        let drill: Int64? = members.compactMap(\.archive?.drillAgeSeconds).min()
-        return drill.map { "the last drill passed \(Self.age($0)) ago" } ?? "no drill yet"
+        let seconds: Int64? = members.compactMap(\.archive?.drillAgeSeconds).min()
+        return seconds.map { "the last drill passed \(Self.age($0)) ago" } ?? "no drill yet"
     }
 
     private static func age(_ seconds: Int64) -> String { HumanText.duration(seconds: Int(seconds)) }
