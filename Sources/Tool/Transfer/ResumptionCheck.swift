@@ -20,8 +20,8 @@ package struct ResumptionCheck {
     /// The records that were changed or deleted since.
     package var changed: Int { max(0, written - intact) }
 
-    /// Whether most records are gone, or all of several have changed. Less than that is ordinary work on the dataset.
-    package var looksUndone: Bool { present * 2 < written || (intact == 0 && written > 1) }
+    /// Whether most records are gone, or most of several have changed. Less than that is ordinary work on the dataset.
+    package var looksUndone: Bool { present * 2 < written || (intact * 2 < written && written > 1) }
 
     /// Nil if the caller may not know.
     ///

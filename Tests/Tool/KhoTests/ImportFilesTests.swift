@@ -66,8 +66,8 @@ import Testing
 
     @Test func ordinaryWritesDoNotLookLikeAnUndo() {
         #expect(ResumptionCheck(written: 100, present: 3, intact: 3).looksUndone)
-        #expect(ResumptionCheck(written: 100, present: 100, intact: 0).looksUndone)
-        #expect(!ResumptionCheck(written: 100, present: 90, intact: 40).looksUndone)
+        #expect(ResumptionCheck(written: 100, present: 100, intact: 1).looksUndone)
+        #expect(!ResumptionCheck(written: 100, present: 90, intact: 60).looksUndone)
         #expect(!ResumptionCheck(written: 1, present: 1, intact: 0).looksUndone)
     }
 
