@@ -12,6 +12,7 @@ import Replay
 import Store
 import Tabular
 import Transfer
+import Undo
 
 extension NodeCommand {
     /// `kho node extract`
@@ -101,14 +102,22 @@ extension NodeCommand {
             let records: BackupRecords = try replaying { () throws(ReplayError) in
                 try BackupRecords(replay, dataset: described)
             }
+            var deleted: Set<[UInt8]> = []
+            if fields != nil {
+                deleted = try replaying { () throws(ReplayError) in
+                    try LaterDeletions.keys(
+                        of: described.id, after: found.index, in: found.cluster, passesFaults: force)
+                }
+            }
             StandardStreams.note(.relayed(NodeCommand.heading(data: found.index, replay.position.time.milliseconds)))
             // The state stays readable through its map, and a closed pipe ends the process without leaving it.
             folder.remove()
             if let target { folder.remove(onInterruption: OutputFile.part(of: target)) }
-            try write(records, format)
+            try write(records, format, without: deleted)
         }
 
-        private func write(_ records: BackupRecords, _ format: ExportFormat) throws {
+        private func write(_ records: BackupRecords, _ format: ExportFormat, without deleted: Set<[UInt8]> = []) throws
+        {
             let dataset = records.dataset
             let chosen = try chosenFields(of: dataset)
             var writer = RecordWriter(
@@ -116,9 +125,14 @@ extension NodeCommand {
                 RecordColumns(keyName: dataset.keyName, fields: chosen ?? dataset.schema.fields))
             var output = try ExportFile.open(target, nil, resuming: false, isPrivate: true)
             var failure: (any Error)?
+            var omitted = 0
             do throws(RestoreError) {
                 try Self.written { () throws(RecordWriterError) in try writer.begin(into: &output.pending) }
                 try records.forEach { key, record in
+                    guard !deleted.contains(key) else {
+                        omitted += 1
+                        return true
+                    }
                     do {
                         try writer.write(record: record.span.bytes, key: key.span.bytes, into: &output.pending)
                         try output.wrote(key: key)
@@ -135,6 +149,10 @@ extension NodeCommand {
             CSVOutput.warn(ofFormulas: writer.formulas)
             let count = HumanText.grouped(output.records)
             StandardStreams.note(target.map { "\(count) records in \($0)" } ?? "\(count) records")
+            if omitted > 0 {
+                StandardStreams.note(
+                    "records that --fields leaves out, since they were deleted later: \(HumanText.grouped(omitted))")
+            }
             if let definition { try writeDefinition(of: records, to: definition) }
             let file = output.isStream ? "FILE" : target ?? "FILE", context = Self.context(of: records)
             let command: Message =
