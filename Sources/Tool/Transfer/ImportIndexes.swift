@@ -20,9 +20,11 @@ package final class ImportIndexes: Sendable {
     }
 
     /// Has Ctrl-C and its like name the indexes before they end the process.
-    package func tellOnSignal() {
+    package func tellOnSignal(isResumable: Bool) {
         _ = Interruption(ignoresWriteSignals: false) { [self] in
-            if let message = sentence(isComplete: false) { StandardStreams.note(message) }
+            guard let message = sentence(isComplete: false) else { return }
+            if isResumable { StandardStreams.note("the import was interrupted; --resume continues it") }
+            StandardStreams.note(message)
         }
     }
 }

@@ -116,7 +116,7 @@ struct ImportCommand: AsyncParsableCommand {
         let files = try ImportFiles(state, at: statePath, rejects: rejects)
         let bar = ImportBar(lines: input.lastLine, from: state.progress.line)
         let importer = Importer(rows, into: dataset, by: client, from: state.progress, options, journal: files, tell: bar.update)
-        files.indexes.tellOnSignal()
+        files.indexes.tellOnSignal(isResumable: statePath != nil && !mirror)
         var summary: ImportSummary
         do throws(ImportFailure) {
             summary = try await importer.run(mirror: removal?.plan)
@@ -155,7 +155,13 @@ struct ImportCommand: AsyncParsableCommand {
         guard let fill else { return nil }
         var fields: [FieldID] = []
         for name in fill.split(separator: ",", omittingEmptySubsequences: false) {
-            let field = try dataset.field(named: name.trimmed).id
+            let field: FieldID
+            do throws(CommandError) { field = try dataset.field(named: name.trimmed).id } catch {
+                var failure = error
+                // The nearest name would be another field.
+                if failure.status == .badData { failure.remedy = "apply a deleted field again before you fill it" }
+                throw failure
+            }
             if !fields.contains(field) { fields.append(field) }
         }
         do throws(KhoError) {
