@@ -33,7 +33,7 @@ package struct RunChoice {
         for omission in search.omissions { StandardStreams.warn(omission) }
         let choice = RunChoice(search.runs, by: writer)
         guard !choice.runs.isEmpty else {
-            throw CommandError.checkFailed("the last 24 hours have no such write to \(code)", remedy: sinceAdvice)
+            throw CommandError.checkFailed("the last 24 hours have no write to undo in \(code)", remedy: sinceAdvice)
         }
         StandardStreams.writeError(asItIs: choice.report.rendered(.table))
         if choice.earlier > 0 {
@@ -44,7 +44,7 @@ package struct RunChoice {
         let answer = readLine() ?? ""
         CommandClock.restart()
         guard let chosen = choice.run(numbered: answer) else {
-            throw CommandError(8009, "nothing was written", remedy: sinceAdvice)
+            throw CommandError(8009, "no run has this number; nothing was written", remedy: sinceAdvice)
         }
         return chosen
     }

@@ -105,6 +105,9 @@ struct DatasetUndo: AsyncParsableCommand {
         for period: WritePeriod?, from inventory: ArchiveInventory, by client: KhoClient, scratch: String
     ) async throws -> UndoRequest {
         if let period { return UndoRequest(period, by: by, patience: timeout.duration, trustsArchive: trustArchive) }
+        // Refused before anybody is asked.
+        _ = try await client.dataset(
+            named: dataset, remedy: "for a deleted dataset, kho node extract with --definition")
         let id: ClusterID
         do throws(KhoError) { id = try await client.identity().clusterID } catch { throw CommandError(error) }
         let run = try await RunChoice.ask(of: dataset, by: by, cluster: id, in: inventory, scratch: scratch)

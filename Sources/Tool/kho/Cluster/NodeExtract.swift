@@ -149,6 +149,9 @@ extension NodeCommand {
             CSVOutput.warn(ofFormulas: writer.formulas)
             let count = HumanText.grouped(output.records)
             StandardStreams.note(target.map { "\(count) records in \($0)" } ?? "\(count) records")
+            if output.records + omitted == 0 {
+                StandardStreams.warn("the dataset was empty then; take a moment or backup from before its records went")
+            }
             if omitted > 0 {
                 StandardStreams.note(
                     "records that --fields leaves out, since they were deleted later: \(HumanText.grouped(omitted))")
