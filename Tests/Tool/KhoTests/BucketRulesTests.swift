@@ -35,10 +35,15 @@ import Testing
         #expect(throws: CommandError.self) { try BucketRules.lifecycle(of: [nodes[2]]) }
     }
 
-    @Test func thePolicyHasNoRightToDelete() {
-        let statements: [Document] = BucketRules.policy(bucket: "b")["Statement"]?.array ?? []
+    @Test(arguments: ["", "*", "kho-*", "far:kho", "s3://kho", "kho/"])
+    func whatIsNoBucketGetsNoPolicy(_ name: String) {
+        #expect(throws: CommandError.self) { try BucketRules.policy(bucket: name) }
+    }
+
+    @Test func thePolicyHasNoRightToDelete() throws {
+        let statements: [Document] = try BucketRules.policy(bucket: "kho")["Statement"]?.array ?? []
         let actions: [Document] = ["s3:ListBucket", "s3:PutObject", "s3:GetObject", "s3:AbortMultipartUpload"]
-        let resources: [Document] = ["arn:aws:s3:::b", "arn:aws:s3:::b/*"]
+        let resources: [Document] = ["arn:aws:s3:::kho", "arn:aws:s3:::kho/*"]
         let given: [Document] = statements.flatMap { (statement: Document) -> [Document] in
             statement["Action"]?.array ?? []
         }

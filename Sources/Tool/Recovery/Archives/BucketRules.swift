@@ -13,7 +13,15 @@ package enum BucketRules {
     private static let uploadDays: Int64 = 7
 
     /// All that the transport and the drill need. It has no right to delete.
-    package static func policy(bucket: String) -> Document {
+    ///
+    /// Throws for what is no bucket's name: the policy would match no bucket, or with `*` all of them.
+    package static func policy(bucket: String) throws(CommandError) -> Document {
+        let allowed = Set("abcdefghijklmnopqrstuvwxyz0123456789.-".utf8)
+        guard (3...63).contains(bucket.utf8.count), allowed.isSuperset(of: bucket.utf8) else {
+            throw .usage(
+                "\"\(bucket)\" is not the name of a bucket",
+                remedy: "the name alone: 3 to 63 lowercase letters, digits, dots and hyphens")
+        }
         let name: String = "arn:aws:s3:::" + bucket
         let listing: Document = ["Effect": "Allow", "Action": ["s3:ListBucket"], "Resource": .string(name)]
         let actions: Document = ["s3:PutObject", "s3:GetObject", "s3:AbortMultipartUpload"]

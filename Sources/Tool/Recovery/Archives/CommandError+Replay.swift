@@ -61,7 +61,7 @@ extension CommandError {
         var details: [Message] = []
         if let before { details.append("the nearest earlier moment is \(before.phrase)") }
         if let after { details.append("the nearest later moment is \(after.phrase)") }
-        if before == nil, after != nil {
+        if before == nil, let after, after.index > LogIndex(0) {
             details.append("if this is a node's folder, a mount of the off-site store may have earlier backups")
         }
         if after == nil, before != end { details.append("the archive ends with \(end.phrase)") }

@@ -93,12 +93,13 @@ package struct ArchiveDrill {
         warnings += logs.missed.map { "the archive has no disclosure log of \($0), so its marks were not compared" }
         var told: Set<String> = []
         guard faults.isEmpty else {
+            let backup: String = local?.backupCommand ?? "kho node backup --local DIRECTORY --verify"
             throw .checkFailed(
                 "the archive \(inventory.folder) has failed the drill",
                 details: faults.filter { told.insert($0.description).inserted }.abridged,
                 remedy: """
                     copy missing or changed files again from the nodes' archive folders; if no node has them, run \
-                    kho node backup --local DIRECTORY --verify, and then the drill with --local --accept-loss
+                    \(backup), and two minutes later the drill with --local --accept-loss
                     """)
         }
         guard comparedDigests + comparedBackups > 0 else {
@@ -117,7 +118,8 @@ package struct ArchiveDrill {
         if silent.isEmpty || local?.hasOutbox == false { return }
         let failsAnyway = !faults.isEmpty || silent.count < new.count
         if failsAnyway, !acceptsLosses { return }
-        throw .unanswered(inventory.folder, details: silent.map { $0.message })
+        var told: Set<String> = []
+        throw .unanswered(inventory.folder, details: silent.filter { told.insert($0.id).inserted }.map { $0.message })
     }
 
     private mutating func judge(_ found: [Loss]) {

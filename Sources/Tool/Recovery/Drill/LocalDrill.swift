@@ -14,9 +14,17 @@ package struct LocalDrill {
     private let copy: ArchiveFolder
     private let began: Int64
     let hasOutbox: Bool
+    /// The path of the node's configuration.
+    package var config: String = "/etc/kho/khod.toml"
 
     /// The pieces in the node's own folder.
     var series: PieceSeries { stored.folder.series(of: stored.node, cluster: stored.cluster, in: .pieces) }
+
+    /// What takes a verified backup of the node.
+    var backupCommand: String {
+        let line: Message = "kho node backup --local \(shell: stored.folder.path) --verify --config \(shell: config)"
+        return line.description
+    }
 
     /// Lists what the node counts as stored. Must come before the copy is listed.
     package init(

@@ -14,7 +14,7 @@ extension ArchiveCommand {
         @Argument(help: "Name of the bucket.")
         var bucket: String
 
-        func run() { StandardStreams.write(JSONWriter.indented(BucketRules.policy(bucket: bucket)) + "\n") }
+        func run() throws { StandardStreams.write(JSONWriter.indented(try BucketRules.policy(bucket: bucket)) + "\n") }
     }
 
     /// `kho archive lifecycle`

@@ -54,6 +54,7 @@ extension ArchiveCommand {
             if let node, let settings = node.archive {
                 guard archive.choice.clusterID == nil else { throw CommandError.usage("--local takes no --cluster-id") }
                 own = try LocalDrill(node: node.name, settings, copy: place.folder, key: key)
+                own?.config = config
                 archive.choice.clusterID = own?.stored.cluster.description
             }
             let drill: ArchiveDrill = try pass(place.folder, archive, key: key, own: own, node: node)
