@@ -43,7 +43,7 @@ import Testing
     @Test func thePolicyHasNoRightToDelete() throws {
         let statements: [Document] = try BucketRules.policy(bucket: "kho")["Statement"]?.array ?? []
         let actions: [Document] = ["s3:ListBucket", "s3:PutObject", "s3:GetObject", "s3:AbortMultipartUpload"]
-        let resources: [Document] = ["arn:aws:s3:::kho", "arn:aws:s3:::kho/*"]
+        let resources: [Document] = [["arn:aws:s3:::kho", "arn:aws:s3:::kho/*"], "arn:aws:s3:::kho/*"]
         let given: [Document] = statements.flatMap { (statement: Document) -> [Document] in
             statement["Action"]?.array ?? []
         }

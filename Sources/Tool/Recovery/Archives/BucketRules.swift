@@ -23,7 +23,9 @@ package enum BucketRules {
                 remedy: "the name alone: 3 to 63 lowercase letters, digits, dots and hyphens")
         }
         let name: String = "arn:aws:s3:::" + bucket
-        let listing: Document = ["Effect": "Allow", "Action": ["s3:ListBucket"], "Resource": .string(name)]
+        // SeaweedFS checks the listing of a prefix against the files.
+        let both: Document = .array([.string(name), .string(name + "/*")])
+        let listing: Document = ["Effect": "Allow", "Action": ["s3:ListBucket"], "Resource": both]
         let actions: Document = ["s3:PutObject", "s3:GetObject", "s3:AbortMultipartUpload"]
         let files: Document = ["Effect": "Allow", "Action": actions, "Resource": .string(name + "/*")]
         return ["Version": "2012-10-17", "Statement": .array([listing, files])]
