@@ -149,7 +149,8 @@ import Testing
         try kho("diff -f people.yaml")
         try kho(extract + " --definition people.yaml", status: 64)
         try kho(extract + " --fields nmae", status: 65)
-        #expect(try kho(extract + " --fields name").errors.contains("--fill name"))
+        let advice = try kho(extract + " --fields name").errors
+        #expect(advice.contains("--fill name") && advice.contains("may be another person's"))
         #expect(try json("import people -f old.jsonl --exact --fill name --context owner")["written"] == 2)
         let expected = """
             {"id":"k1","so":"corrected","name":"old"}

@@ -74,6 +74,9 @@ extension NodeCommand {
             folder.remove()
             if let target { folder.remove(onInterruption: OutputFile.part(of: target)) }
             StandardStreams.warn(LaterErasures.unknownToBackup)
+            if fields != nil {
+                StandardStreams.warn("a key that was deleted since may be another person's now; use the archive")
+            }
             try write(records, format)
         }
 
