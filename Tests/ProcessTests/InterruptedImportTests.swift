@@ -75,6 +75,9 @@ extension ProcessTests {
         try user.expect(user.run("delete", "d", "--all", "--yes", "--context", "owner"))
         let resumed: CommandResult = try half.resume()
         #expect(resumed.status == 65)
+        try user.expect(user.run("import", "d", "-f", half.file, "--context", "owner", "--resume", "--keep-changes"))
+        #expect(try user.run("get", "d", "k1", "--context", "owner").status != 0)
+        try user.expect(user.run("get", "d", "k\(HalfImported.records)", "--context", "owner"))
         try half.repeatWithoutResuming(after: resumed)
     }
 

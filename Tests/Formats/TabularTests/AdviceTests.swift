@@ -15,7 +15,7 @@ import Testing
     ]
     /// Options that need a cluster, each with a file of ProcessTests that follows it.
     private static let withCluster: [String: String] = [
-        "resume": "TransferTests", "rejects": "TransferTests",
+        "resume": "TransferTests", "rejects": "TransferTests", "keep-changes": "InterruptedImportTests",
         "whole": "PartialImportTests", "mirror": "PartialImportTests", "remove-at-most": "PartialImportTests",
     ]
     /// Beginnings of texts whose options say nothing of how a file is read.
@@ -69,7 +69,7 @@ import Testing
                 && !Self.unrelated.contains(where: literal.pieces[0].hasPrefix)
         }
         #expect(texts.count > 60)
-        #expect(all.count - texts.count == 24, "follow the new advice in a test with a cluster, then count it here")
+        #expect(all.count - texts.count == 27, "follow the new advice in a test with a cluster, then count it here")
         // A text that the sources have twice needs two cases.
         for text in texts {
             let needed: Int = texts.count { $0.pieces == text.pieces }
