@@ -1,5 +1,6 @@
 import Core
 import Foundation
+import LocalCluster
 import TestSupport
 import TestTLS
 import Testing
@@ -146,24 +147,25 @@ import Wire
 
 /// A client in a process of its own, which prints the plaintext that it receives.
 private final class Program {
-    private let process = Process(), input = Pipe()
+    // Foundation's `Process` can read past a buffer when over 1,300 descriptors are open, as they are here.
+    private let process: ChildProcess
+    private let input: FileHandle
     private let output: URL, errors: URL
 
     init(_ arguments: [String], in folder: String) throws {
         let name = "\(folder)/\(UUID().uuidString)"
         (output, errors) = (URL(fileURLWithPath: name + ".out"), URL(fileURLWithPath: name + ".err"))
         for file in [output, errors] { try Data().write(to: file) }
-        process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-        process.arguments = arguments
-        process.currentDirectoryURL = URL(fileURLWithPath: folder)
-        // As a handle, its reading end stays open here: writing to a client that has ended raises no signal.
-        process.standardInput = input.fileHandleForReading
-        process.standardOutput = try FileHandle(forWritingTo: output)
-        process.standardError = try FileHandle(forWritingTo: errors)
-        try process.run()
+        try #require(mkfifo(name, 0o600) == 0)
+        // It is open for reading too: writing to a client that has ended raises no signal.
+        input = FileHandle(fileDescriptor: open(name, O_RDWR | O_CLOEXEC), closeOnDealloc: true)
+        let words = ["-c", "exec env -C \"$@\" <\"$0\"", name, folder] + arguments
+        process = try ChildProcess(
+            "/bin/sh", words, environment: ProcessInfo.processInfo.environment, output: output.path,
+            errors: errors.path)
     }
 
-    deinit { if process.isRunning { process.terminate() } }
+    deinit { process.destroy() }
 
     var complaints: String { (try? String(contentsOf: errors, encoding: .utf8)) ?? "" }
 
@@ -179,7 +181,7 @@ private final class Program {
         return names.map { String($0.split(separator: ".").last ?? "") }
     }
 
-    func send(_ bytes: [UInt8]) throws { try input.fileHandleForWriting.write(contentsOf: bytes) }
+    func send(_ bytes: [UInt8]) throws { try input.write(contentsOf: bytes) }
 
     /// Sends, and returns all answers when the client has ended.
     func exchange(_ bytes: [UInt8]) async throws -> [String] {
