@@ -124,6 +124,26 @@ extension ProcessTests {
         }
     }
 
+    @Test(.enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"))
+    func aPieceWhoseNameIsTakenIsStoredBesideTheFirst() throws {
+        let folder = try TemporaryFolder(prefix: "kho-duplicate")
+        defer { folder.remove() }
+        let day = "/pieces/c/n1/2026-12-28"
+        let (outbox, far) = (folder.path + "/near/outbox" + day, folder.path + "/far" + day)
+        for path in [outbox, far] { try FileAccess.makeFolders(path) }
+        try Files.write("first", to: far + "/1-2.piece")
+        try Files.write("second", to: outbox + "/1-2.piece")
+        let sent = try ChildProcess.run(
+            Self.transport, ["send", "--once"],
+            environment: [
+                "KHO_ARCHIVE_FOLDER": folder.path + "/near", "KHO_ARCHIVE_TO": folder.path + "/far",
+                "PATH": "/usr/bin:/bin",
+            ])
+        #expect(sent.status == 0, "\(sent.errors)")
+        #expect(Files.names(in: outbox).isEmpty)
+        #expect(try Files.names(in: far).sorted().map { try Files.text(far + "/" + $0) } == ["first", "second"])
+    }
+
     /// A stand-in for rclone notes its arguments.
     @Test func aChangedNoteWaitsAndNoUploadIsCheckedByItsVersion() async throws {
         let folder: TemporaryFolder = try TemporaryFolder(prefix: "kho-ends")

@@ -43,6 +43,19 @@ import Testing
         #expect(Set(try archive.replay().faults.map(\.path)) == [path])
     }
 
+    @Test(arguments: [false, true])
+    func aPieceThatWasStoredUnderASecondNameIsComparedWithTheFirst(_ isOfOtherHistory: Bool) throws {
+        let archive = try TestArchive.forty()
+        let path = try archive.piece(
+            11...40, alter: changing(25) { if isOfOtherHistory { $0.payload.append(0) } })
+        let second = path.dropLast(6) + "~0123456789abcdef.piece"
+        rename(path, String(second))
+        try archive.piece(11...40)
+        #expect(try archive.archived().faults.isEmpty)
+        #expect(try archive.archived().pieces.count { $0.first == LogIndex(11) } == 2)
+        #expect((archive.failure()?.hasPrefix("disagreement") == true) == isOfOtherHistory)
+    }
+
     @Test func aDamagedBackupIsPassedOverForAnEarlierOne() throws {
         let archive: TestArchive = try .forty(backups: [10, 30])
         try archive.piece(11...40)

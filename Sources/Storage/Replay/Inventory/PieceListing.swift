@@ -43,11 +43,13 @@ struct PieceListing {
         var found: [ArchivedPiece] = []
         for day in days {
             for name in try names(in: day) where name.hasSuffix(".piece") {
-                let indexes: ClosedRange<LogIndex>? = PieceName(name, in: .pieces)?.indexes
+                let original = ArchivedPiece.originalName(of: name)
+                let indexes: ClosedRange<LogIndex>? = PieceName(original, in: .pieces)?.indexes
+                let isPlain = indexes != nil && original == name
                 found.append(
                     ArchivedPiece(
                         folder: day, node: node, first: indexes?.lowerBound ?? LogIndex(0),
-                        last: indexes?.upperBound ?? LogIndex(0), foundName: indexes == nil ? name : nil))
+                        last: indexes?.upperBound ?? LogIndex(0), foundName: isPlain ? nil : name))
             }
         }
         return found.sorted { $0.first < $1.first }

@@ -65,6 +65,8 @@ package struct LocalDrill {
     /// Throws unless the copy has every stored piece of these days, by name and size.
     package func checkPieces(on days: DrillDays = .all) throws(CommandError) {
         var absent: [String] = []
+        // By the folder of a day, the files that the transport has stored under a second name.
+        var duplicates: [String: [String]] = [:]
         for piece in stored.pieces where !days.skippedFolders.contains(piece.folder) {
             let path = copy.path(of: piece)
             let bytes: Int? = Self.status(path)?.st_size
@@ -72,6 +74,13 @@ package struct LocalDrill {
             guard let own = Self.status(stored.folder.path(of: piece)), own.st_size != bytes else { continue }
             guard bytes != nil || !FileAccess.isUnanswered(path) else {
                 throw .unanswered(copy.path, details: [Message.verbatim(path)])
+            }
+            if bytes != nil {
+                let day = copy.path + "/" + piece.folder
+                let names = duplicates[day] ?? ((try? copy.disk.names(in: day)) ?? []).filter { $0.contains("~") }
+                duplicates[day] = names
+                let same = names.filter { ArchivedPiece.originalName(of: $0) == piece.name.description }
+                if same.contains(where: { Self.status(day + "/" + $0)?.st_size == own.st_size }) { continue }
             }
             absent.append(piece.description)
         }
