@@ -26,6 +26,25 @@ import Testing
         try archive.replay()
     }
 
+    @Test func anotherFolderLendsTheBackupsThatThePiecesFollow() throws {
+        let archive = try TestArchive.forty(backups: [5, 12, 30])
+        try archive.piece(11...35)
+        let store = archive.folder + "/store"
+        try FileAccess.makeFolders(store)
+        for name in ["/5.kho", "/12.kho"] {
+            try FileAccess.replace(store + name, FileAccess.bytes(archive.folder + name))
+            FileAccess.removeTree(archive.folder + name)
+        }
+        let own = try ArchiveInventory(folder: archive.folder, key: archive.key)
+        #expect(own.lacksBackup(before: .index(LogIndex(30))))
+        #expect(!own.lacksBackup(before: .index(LogIndex(31))) && !own.lacksBackup(before: .end))
+
+        let extended = try own.addingEarlierBackups(from: store).cluster()
+        #expect(bounds(extended.periods) == [[12, 35]])
+        try archive.piece(36...40)
+        #expect(try bounds(extended.grown()?.periods ?? []) == [[12, 40]])
+    }
+
     @Test func aTimeMeansTheLastEntryThatIsNotLater() throws {
         let archive: TestArchive = try .forty(backups: [17])
         for _ in 41...44 {

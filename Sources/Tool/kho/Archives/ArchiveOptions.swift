@@ -21,9 +21,11 @@ struct ArchiveOptions: ParsableArguments {
     }
 
     /// Lists the archive, and warns of the faulty files that this finds.
-    func open(_ folder: String?) throws(CommandError) -> ArchiveInventory {
+    ///
+    /// - Parameter moment: the earliest that the command needs, for which the off-site store may have a backup.
+    func open(_ folder: String?, reaching moment: Moment = .end) throws(CommandError) -> ArchiveInventory {
         let place: ArchivePlace = try place(folder)
-        return try Self.inventory(of: place.folder, key: place.key)
+        return try Self.inventory(of: place.folder, key: place.key, reaching: moment)
     }
 
     /// The id of `--cluster-id`, or else of the cluster that has last answered the context of `--context`.
@@ -40,13 +42,15 @@ struct ArchiveOptions: ParsableArguments {
     }
 
     /// See `open`.
-    static func inventory(of folder: String, key path: String) throws(CommandError) -> ArchiveInventory {
+    static func inventory(
+        of folder: String, key path: String, reaching moment: Moment = .end
+    ) throws(CommandError) -> ArchiveInventory {
         let key: BackupKey = try NodeCommand.SealedFile.key(at: path)
         let inventory: ArchiveInventory = try replaying { () throws(ReplayError) in
             try ArchiveInventory(folder: folder, key: key)
         }
         ArchiveFault.warn(of: inventory.faults)
-        return inventory
+        return OffSiteStore.extend(inventory, to: moment)
     }
 }
 

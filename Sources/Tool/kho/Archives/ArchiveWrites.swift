@@ -30,7 +30,7 @@ extension ArchiveCommand {
         func run() async throws {
             let period: WritePeriod = try WritePeriod(since: since, until: until)
             period.tell()
-            let inventory: ArchiveInventory = try archive.open(directory)
+            let inventory: ArchiveInventory = try archive.open(directory, reaching: period.since)
             let scratch: ArchiveScratch = try space.make(for: inventory.clusters)
             defer { scratch.remove() }
             let chosen: ArchivedCluster = try period.cluster(in: inventory, id: archive.clusterID())
