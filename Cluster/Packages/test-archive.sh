@@ -12,17 +12,31 @@ access_key_id = kho
 secret_access_key = $secret
 no_check_bucket = true
 END
+# The user kho has no right of its own.
+jq -n --arg secret "$secret" '{identities: [
+    {name: "admin", credentials: [{accessKey: "admin", secretKey: $secret}], actions: ["Admin"]},
+    {name: "kho", credentials: [{accessKey: "kho", secretKey: $secret}]}]}' >"$scratch/s3.json"
 mkdir "$scratch/store"
-env -i -C "$scratch/store" AWS_ACCESS_KEY_ID=kho AWS_SECRET_ACCESS_KEY="$secret" "$weed" server -s3 -dir=. \
-    -ip=127.0.2.1 -ip.bind=127.0.2.1 -master.telemetry=false -s3.port.iceberg=0 -volume.max=32 \
-    -master.volumeSizeLimitMB=64 >"$scratch/store/log" 2>&1 &
-# shellcheck disable=SC2034 # test-restore.sh stops it
-store=$!
+start_store() {
+    env -i -C "$scratch/store" "$weed" server -s3 -s3.config="$scratch/s3.json" -dir=. \
+        -ip=127.0.2.1 -ip.bind=127.0.2.1 -master.telemetry=false -s3.port.iceberg=0 -volume.max=32 \
+        -master.volumeSizeLimitMB=64 >>"$scratch/store/log" 2>&1 &
+    store=$!
+}
 # No setting of the user may lead rclone to another store.
 far() { env -i PATH="$PATH" HOME="$scratch" rclone --config "$scratch/rclone.conf" "$@"; }
 # stored PATTERN: lists such files of the bucket, and fails if there are none.
 stored() { far lsf --recursive --files-only --include "$1" far:kho-archive | grep .; }
-until_done far mkdir --s3-no-check-bucket=false --low-level-retries 1 far:kho-archive
+# bucket QUERY [OPTION...]: a PUT by the store's administrator.
+bucket() {
+    curl -sS --fail-with-body --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 --user "admin:$secret" \
+        -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' -X PUT "http://127.0.2.1:8333/kho-archive$1" "${@:2}"
+}
+start_store
+until_done bucket '' -H 'x-amz-bucket-object-lock-enabled: true'
+"$kho" archive policy kho-archive | jq '.Statement[].Principal = "*"' >"$scratch/policy.json"
+expect bucket '?policy=' --data-binary "@$scratch/policy.json"
+until_done far lsf far:kho-archive
 
 # archive_on NAME KEY: configures a node to archive, with this value of [backup] key.
 archive_on() {
@@ -40,6 +54,13 @@ archive_on() {
 archive_health() {
     { "$kho" cluster health -o json || true; } | jq -e ".checks[] | select(.check == \"archive\") | debug | $1"
 }
+# drill_ends_with STATUS: runs the drill of n2, which must not pass.
+drill_ends_with() {
+    ! on n2 systemctl start kho-drill 2>"$scratch/last" || failed "the drill passes"
+    [ "$(on n2 systemctl show --property ExecMainStatus --value kho-drill)" = "$1" ] ||
+        failed "the drill's status is not $1"
+}
+has_sent_all() { ! on "$1" find /var/backups/kho/outbox -type f | grep .; }
 
 say "kho-archive stores pieces, logs and backups; n3 has its key as a credential"
 for name in n2 q1 q2; do archive_on "$name" /var/lib/kho/keys/backup.key; done
@@ -79,12 +100,37 @@ for name in n2 n3; do expect on "$name" systemctl start kho-drill; done
 journal n2 -t kho-archive -u kho-drill
 until_done archive_health '.ok and (.warning | not)'
 expect stored '/pieces/**/n2/**'
-expect far deletefile "far:kho-archive/$(head -n 1 "$scratch/last")"
-! on n2 systemctl start kho-drill 2>"$scratch/last" || failed "the drill passes without a piece"
-[ "$(on n2 systemctl show --property ExecMainStatus --value kho-drill)" = 2 ] || failed "the drill's status is not 2"
+piece=kho-archive/$(head -n 1 "$scratch/last")
+! far deletefile --retries 1 "far:$piece" 2>"$scratch/last" || failed "a node may delete"
+expect far deletefile "far,access_key_id=admin:$piece"
+drill_ends_with 2
 until_done archive_health '.ok | not'
-expect far copy --checksum "$machines/n2/var/backups/kho/pieces" far:kho-archive/pieces
+expect far copy --checksum --s3-no-head "$machines/n2/var/backups/kho/pieces" far:kho-archive/pieces
 expect on n2 systemctl start kho-drill
+until_done archive_health '.ok and (.warning | not)'
+
+say "a store that is down during the drill has lost nothing"
+kill -KILL "$store" && { wait "$store" || true; }
+drill_ends_with 69
+expect archive_health '.ok'
+start_store
+until_done stored /last/backup.kho
+
+say "a storage node and a query node get a new archive disk, twice"
+for name in n2 q1 n2 q1; do
+    until_done has_sent_all "$name"
+    expect on "$name" systemctl stop khod
+    expect on "$name" find /var/backups/kho -mindepth 1 -delete
+    expect on "$name" systemctl start khod
+    until_done "$kho" cluster verify --quick
+    KHO_ENDPOINTS=${address[q1]}:7400 until_done owner "$kho" get ho-kinh-doanh 2400000001
+    # A node that stops closes its pieces.
+    expect on "$name" systemctl restart khod
+    until_done "$kho" cluster verify --quick
+done
+expect on n2 systemctl start kho-backup
+for name in n2 q1; do until_done has_sent_all "$name"; done
+until_done on n2 systemctl start kho-drill
 until_done archive_health '.ok and (.warning | not)'
 for name in n2 n3 q1 q2; do
     [ "$(on "$name" systemctl show --property NRestarts --value kho-archive)" = 0 ] ||

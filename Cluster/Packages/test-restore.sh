@@ -12,6 +12,20 @@ for name in n1 q1; do
 done
 expect on q1 kho node new
 expect on q1 systemctl start khod
+
+say "a copy of the store that lacks its last pieces is refused"
+expect far copy far:kho-archive "$machines/n1/root/copy"
+for note in "$machines"/n1/root/copy/ends/pieces/*/*; do
+    # The note's third line names the node's last piece.
+    last=${note/\/ends\//\/}/$(sed -n 3p "$note")
+    find "${last%/*/*}" -name '*.piece' | sort | awk -v last="$last" '$0 >= last' | xargs -r rm
+done
+status=0
+on n1 kho node restore /root/copy --backup-key /var/lib/kho/keys/backup.key --config /etc/kho/khod.toml \
+    >"$scratch/last" 2>&1 || status=$?
+[ $status = 2 ] || failed "the restoration of a cut copy ends with $status"
+
+say "the store itself is restored"
 expect on n1 env -i PATH=/usr/bin:/bin \
     rclone mount --read-only --no-modtime --daemon --config /etc/kho/rclone.conf far:kho-archive /mnt
 expect on n1 kho node restore /mnt --backup-key /var/lib/kho/keys/backup.key --config /etc/kho/khod.toml
