@@ -96,15 +96,20 @@ package final class AccessPlan: Sendable {
 
     /// Compiles a plan. Costs by the number of agreements between the two.
     ///
-    /// - Parameter level: whose rules hold, where an entry is applied. What readers are shown depends on none.
+    /// - Parameters:
+    ///   - level: whose rules hold, where an entry is applied. What readers are shown depends on none.
+    ///   - horizon: the clocks' time, if the log's lags. It only takes away: terms that have ended by then, and what a
+    ///     pause holds back then.
     package static func compile(
-        for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, level: Level = .newest
+        for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, level: Level = .newest,
+        horizon: LogTime = .zero
     ) -> AccessPlan {
-        compile(for: principal, dataset: dataset, in: catalogue, at: time, level: level, heeding: .all)
+        compile(for: principal, dataset: dataset, in: catalogue, at: time, max(time, horizon), level: level, heeding: .all)
     }
 
     private static func compile(
-        for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, level: Level, heeding: HeededPauses
+        for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, _ horizon: LogTime, level: Level,
+        heeding: HeededPauses
     ) -> AccessPlan {
         var pausing = Pausing()
         var agreementEnds: [LogTime] = []
@@ -139,9 +144,11 @@ package final class AccessPlan: Sendable {
                 bound(agreement.from)
                 bound(agreement.until)
                 if let from = agreement.from, time < from { continue }
-                if let until = agreement.until, time >= until { continue }
+                if let until = agreement.until, horizon >= until { continue }
                 expect(agreement.pauses.pending(at: time))
-                if let pause = agreement.pauses.last, pause.isInForce(at: time), heeding.includes(pause) {
+                if let pause = agreement.pauses.last, pause.isInForce(at: time) || pause.isInForce(at: horizon),
+                    heeding.includes(pause)
+                {
                     agreementEnds.append(pause.until)
                     continue
                 }
@@ -157,12 +164,12 @@ package final class AccessPlan: Sendable {
         if !grants.isEmpty || isAgreementPaused, !grants.contains(where: { $0.source == .owner }) {
             expect(dataset.pauses.pending(at: time))
             pausing.resumed = dataset.pauses.resumed(by: time)
-            pausing.isOfDataset = heeding == .all && dataset.pauses.isInForce(at: time)
+            pausing.isOfDataset = heeding == .all && (dataset.pauses.isInForce(at: time) || dataset.pauses.isInForce(at: horizon))
         }
         if let end = pausing.isOfDataset ? dataset.pauses.last?.until : Pausing.nextEnd(among: agreementEnds) {
             let fewer: HeededPauses = .ofAgreements(endingAfter: pausing.isOfDataset ? time : end)
             pausing.end = end
-            pausing.lifted = compile(for: principal, dataset: dataset, in: catalogue, at: time, level: level, heeding: fewer)
+            pausing.lifted = compile(for: principal, dataset: dataset, in: catalogue, at: time, horizon, level: level, heeding: fewer)
         }
         if pausing.isOfDataset { (grants, terms) = ([], []) }
         return AccessPlan(

@@ -15,8 +15,22 @@ package struct PlanCache {
     private let limit: Int
     /// Plans that were dropped since `takeCounts`, and have counted reads.
     private var dropped: [AccessPlan] = []
+    /// See `AccessPlan.compile`.
+    private var horizon: LogTime = .zero
 
     package init(limit: Int = 10_000) { self.limit = limit }
+
+    /// Compiles by this horizon from now on; `.zero` while the log's time does not lag. Only for readers. A change drops
+    /// the plans that depend on a time.
+    @inline(__always)
+    package mutating func follow(horizon new: LogTime) { if new != horizon { move(horizon: new) } }
+
+    @inline(never)
+    private mutating func move(horizon new: LogTime) {
+        horizon = new
+        last = nil
+        for key in plans.filter({ $0.value.validUntil != nil }).keys { drop(plans.removeValue(forKey: key)) }
+    }
 
     /// The plan that was asked for last, if it is that of the principal and the dataset and still holds. A principal that has a plan which holds is an
     /// active one. Costs a few comparisons. It changes nothing, and is `mutating` so that a call does not copy the cache: 41
@@ -51,7 +65,7 @@ package struct PlanCache {
             last = nil
             return nil
         }
-        let plan = AccessPlan.compile(for: principal, dataset: dataset, in: catalogue, at: time, level: level)
+        let plan = AccessPlan.compile(for: principal, dataset: dataset, in: catalogue, at: time, level: level, horizon: horizon)
         if plans.count >= limit {
             for old in plans.values { drop(old) }
             plans.removeAll(keepingCapacity: true)

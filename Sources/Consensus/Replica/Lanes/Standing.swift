@@ -9,6 +9,7 @@ final class Standing: Sendable {
     private let damaged: Atomic<Bool>
     private let metAlone = Atomic(false)
     private let offset = Atomic<Int64>(.min)
+    private let lastOffset = Atomic<Int64>(0)
     private let outvoted = Atomic(false)
     private let contradicted = Mutex<[NodeID]>([])
     private let rewriting = Mutex<RewritePhase?>(nil)
@@ -38,6 +39,12 @@ final class Standing: Sendable {
             return value == .min ? nil : value
         }
         set { offset.store(newValue ?? .min, ordering: .relaxed) }
+    }
+
+    /// `Replica.clusterTime` less the monotonic clock, in milliseconds.
+    var clusterOffset: Int64 {
+        get { lastOffset.load(ordering: .relaxed) }
+        set { lastOffset.store(newValue, ordering: .relaxed) }
     }
 
     var isClockOutvoted: Bool {

@@ -16,6 +16,8 @@ struct CountState {
     /// The rights that the total was counted under, and when a term or a pause ends them.
     let policyIndex: LogIndex
     let validUntil: LogTime?
+    /// The number of its grants. The clocks may end one before the log's time does.
+    let grants: Int
     let began: MonotonicTime
     /// The basis of the oldest snapshot so far; nil before the first.
     fileprivate var basis: Basis?
@@ -37,8 +39,8 @@ struct CountHandler {
         guard let plan = exchange.plan(message.preamble.dataset, for: .count, view) else { return }
         let state = CountState(
             message: message, position: try message.paging.start(of: message.token, plan, view),
-            policyIndex: view.state.policyIndex, validUntil: plan.validUntil, began: MonotonicTime.now(), permit: permit
-        )
+            policyIndex: view.state.policyIndex, validUntil: plan.validUntil, grants: plan.grants.count,
+            began: MonotonicTime.now(), permit: permit)
         try step(state, view)
     }
 
@@ -56,6 +58,10 @@ struct CountHandler {
                 .count, on: message.preamble.dataset, message.selection, group: message.group, exchange, view)
         else { return }
         let plan: AccessPlan = step.plan
+        guard plan.grants.count == state.grants else {
+            state.entries?.view.release()
+            return try begin(message, permit: state.permit, view)
+        }
         if step.query.groupsByValues, step.group?.kind != .string, exchange.connection.features & Feature.questions == 0
         {
             throw .error(

@@ -111,8 +111,9 @@ struct ScanHandler {
     /// Has the rows of earlier steps read again if the rights have changed since, or other data is personal now.
     private func dropOutdatedRows(_ plan: AccessPlan, _ view: borrowing ReadView) {
         guard let partial = scan.partial else { return }
-        if !partial.holds(in: view.state) { scan.sort.batch = nil }
-        let hasOtherRights: Bool = !partial.holds(in: view.state) && partial.loggedRights != plan.rights
+        let holds: Bool = partial.holds(in: view.state, under: plan)
+        if !holds { scan.sort.batch = nil }
+        let hasOtherRights: Bool = !holds && partial.loggedRights != plan.rights
         if hasOtherRights || scan.batch.lacksLines(under: plan) { restartBatch(partial) }
     }
 
@@ -155,7 +156,7 @@ struct ScanHandler {
         from start: ReadView.Start, began: MonotonicTime, _ plan: AccessPlan, _ view: borrowing ReadView
     ) {
         scan.partial = PartialBatch(
-            start: start, policyIndex: view.state.policyIndex, validUntil: plan.validUntil,
+            start: start, policyIndex: view.state.policyIndex, validUntil: plan.validUntil, grants: plan.grants.count,
             loggedRights: scan.batch.isLogged ? plan.rights : nil, began: began,
             basis: exchange.basis.older(of: scan.partial?.basis))
         exchange.submit(

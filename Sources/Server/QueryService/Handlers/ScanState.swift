@@ -14,6 +14,8 @@ struct PartialBatch {
     /// The rights that they were read under; under others they are read again.
     let policyIndex: LogIndex
     let validUntil: LogTime?
+    /// The number of their grants. The clocks may end one before the log's time does.
+    let grants: Int
     /// `AccessPlan.rights`, if the scan has lines. While these stay, its rows do: reading them again would charge them
     /// twice.
     let loggedRights: UInt64?
@@ -22,8 +24,8 @@ struct PartialBatch {
     let basis: Basis
 
     /// Whether neither the catalogue nor a term or a pause has changed those rights.
-    func holds(in state: AppliedState) -> Bool {
-        policyIndex == state.policyIndex && validUntil.map { state.time < $0 } ?? true
+    func holds(in state: AppliedState, under plan: AccessPlan) -> Bool {
+        policyIndex == state.policyIndex && grants == plan.grants.count && validUntil.map { state.time < $0 } ?? true
     }
 }
 

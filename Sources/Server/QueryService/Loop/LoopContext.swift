@@ -54,6 +54,13 @@ final class LoopContext: @unchecked Sendable {
         pacer?.poll()
     }
 
+    /// While the log's time lags, has the plans go by the voters' time too, rounded up so that they last for a second.
+    func followClocks(logTime: LogTime, at now: MonotonicTime) {
+        let time: Int64 = replica.clusterTime(at: now)
+        let lags: Bool = time - logTime.milliseconds > Limits.logTimeLagMilliseconds
+        plans.follow(horizon: lags ? LogTime(milliseconds: time / 1_000 * 1_000 + 999) : .zero)
+    }
+
     /// Begins a long step, which may pause until `endStep`. Returns how many records it may examine.
     ///
     /// - Parameter rest: what `endStep` has last returned for this request.

@@ -96,6 +96,7 @@ final class LoopWorker: @unchecked Sendable {
         connections.sweep()
         loop.sweepDisclosures()
         loop.sweepPacer()
+        loop.followClocks(logTime: loop.store.applied.time, at: .now())
         loop.keptViews.sweep(loop.settings.clock())
         if connections.isDrained { connections.drainAll(.goingAway) }
     }
@@ -238,6 +239,7 @@ final class LoopWorker: @unchecked Sendable {
         do throws(StoreError) {
             try loop.store.withReadView { view throws(StoreError) in
                 view.pace(by: loop.pacer)
+                loop.followClocks(logTime: view.state.time, at: began)
                 connections.closeRevoked(view)
                 var scope: LeaseScope?
                 if let leaseRead { scope = loop.replica.scope(of: leaseRead, snapshot: view.state.position.index) }
