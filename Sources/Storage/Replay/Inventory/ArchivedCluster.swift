@@ -112,12 +112,24 @@ package struct ArchivedCluster: Sendable {
         return .outside(moment, before: before, after: periods.first { $0.start.isAfter(moment) }?.start, end: end)
     }
 
-    /// The index of a restorable moment. For a time, it bisects the pieces and reads one of each node.
+    /// The index of a restorable moment. A time at which the log's time lagged is refused.
     package func index(at moment: Moment) throws(ReplayError) -> LogIndex {
         let period: ArchivePeriod = try period(at: moment)
         if case .index(let index) = moment { return index }
         guard case .time(let time) = moment else { return period.end.index }
-        var start: LogIndex = max(period.start.index, backups.last { $0.point.time <= time }?.point.index ?? .init(0))
+        let found: ArchivePoint = try lastEntry(by: time, in: period)
+        let stretch: ArchivePeriod? = LaggingStretch.around(found, in: period) { try? lastEntry(by: $0, in: period) }
+        if let stretch { throw .lagging(moment, stretch) }
+        return found.index
+    }
+
+    /// The last entry that is not later than a time of the period. Bisects the pieces, and reads one of each node.
+    private func lastEntry(by time: LogTime, in period: ArchivePeriod) throws(ReplayError) -> ArchivePoint {
+        var found: ArchivePoint = period.start
+        if let backup = backups.last(where: { $0.point.time <= time }), backup.point.index > found.index {
+            found = backup.point
+        }
+        var start: LogIndex = found.index
         var rest: ArraySlice<ArchivedPiece> = pieces.drop { $0.first <= start }.prefix { $0.first <= period.end.index }
         while !rest.isEmpty {
             let middle: Int = rest.startIndex + rest.count / 2
@@ -129,9 +141,12 @@ package struct ArchivedCluster: Sendable {
         }
         var log: ArchiveLog = .init(self, after: start)
         while let entries = try log.next(through: period.end.index) {
-            if let later = entries.first(where: { $0.time > time }) { return later.index.previous }
+            for entry in entries {
+                if entry.time > time { return ArchivePoint(index: entry.index.previous, time: found.time) }
+                found = ArchivePoint(index: entry.index, time: entry.time)
+            }
         }
-        return period.end.index
+        return ArchivePoint(index: period.end.index, time: found.time)
     }
 
     // MARK: Entries

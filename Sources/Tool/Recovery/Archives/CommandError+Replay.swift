@@ -33,6 +33,15 @@ extension CommandError {
         case .outside(let moment, let before, let after, let end):
             self = Self.outside(moment, before: before, after: after, end: end)
             if let option, let nearest = before ?? after { remedy = .verbatim("\(option) \(nearest.index)") }
+        case .lagging(let moment, let stretch):
+            let (first, last): (Moment, Moment) = (.index(stretch.start.index.next), .index(stretch.end.index))
+            let range: String = "--since \(stretch.start.index.next) --until \(stretch.end.index)"
+            self = .checkFailed(
+                "\(moment.phrase) cannot be found, since the log's time was behind the clocks then",
+                details: [
+                    "the last entry before the lag is \(stretch.start.phrase)",
+                    "the entries from \(first.phrase) through \(last.phrase) were written later than their times say",
+                ], remedy: "a log index in place of the time; kho archive writes \(range) lists those writes")
         case .damaged(let fault, let last):
             self = .checkFailed(fault.sentence, remedy: ArchiveFault.remedy(for: [fault], otherwise: earlier(last)))
         case .disagreement(let index, let paths):

@@ -1,0 +1,42 @@
+import Core
+import Replay
+import TestArchive
+import Testing
+
+@Suite struct LaggingStretchTests {
+    /// Entries 21 to 30 are written in five steps of two entries each, as after an outage under release 0.5.0.
+    private func history(step: Int64) throws -> TestArchive {
+        let archive: TestArchive = try TestArchive()
+        try archive.fill(through: 20)
+        for index in 21...30 {
+            archive.now += (index % 2 == 1 ? step : 0) - 1_000
+            try archive.put("k\(index)", "late")
+        }
+        archive.now += 200_000
+        try archive.fill(through: 40)
+        for first: UInt64 in stride(from: 1, to: 40, by: 4) { try archive.piece(first...first + 3) }
+        return archive
+    }
+
+    @Test func aTimeInTheStretchIsRefusedWithItsIndexes() throws {
+        let archive: TestArchive = try history(step: Limits.logTimeStepMilliseconds)
+        let cluster: ArchivedCluster = try archive.archived()
+        for moment in (21...30).flatMap({ [archive.time(of: $0), archive.time(of: $0, plus: 100_000)] }) {
+            let error = #expect(throws: ReplayError.self) { try cluster.index(at: moment) }
+            guard case .lagging(_, let stretch)? = error else {
+                Issue.record("\(moment) is not refused for the lag")
+                continue
+            }
+            #expect(stretch.start.index == LogIndex(20))
+            #expect(stretch.end.index == LogIndex(30))
+        }
+        #expect(try cluster.index(at: archive.time(of: 20, plus: 100_000)) == LogIndex(20))
+        #expect(try cluster.index(at: archive.time(of: 31)) == LogIndex(31))
+        #expect(try cluster.index(at: .index(LogIndex(25))) == LogIndex(25))
+    }
+
+    @Test func aTimeInAnOutageThatWasJumpedMeansTheEntryBeforeIt() throws {
+        let archive: TestArchive = try history(step: 86_400_000)
+        #expect(try archive.archived().index(at: archive.time(of: 22, plus: 3_600_000)) == LogIndex(22))
+    }
+}
