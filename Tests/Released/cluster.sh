@@ -14,6 +14,23 @@ failed() {
     exit 1
 }
 
+# clock TIME: the clock of all programs that start from now on runs on from this time.
+clock() {
+    [ -e "$scratch/clock.so" ] || clang -shared -fPIC -o "$scratch/clock.so" "$here/clock.c"
+    CLOCK_SHIFT_SECONDS=$(($(date -d "$1" +%s) - EPOCHSECONDS))
+    export CLOCK_SHIFT_SECONDS LD_PRELOAD=$scratch/clock.so
+}
+
+# clock_of ARCHIVE: sets the clock to the time of a release's data or small.tar.xz, as the table of README.md has it.
+# A release that is being made has no row yet.
+clock_of() {
+    local column=6 time=now listed
+    [[ $1 != */data.tar.xz ]] || column=5 time=2026-11-01T00:10+07:00
+    listed=$(awk -F ' *[|] *' -v commit="$(basename "$(dirname "$1")")" -v column=$column \
+        '$3 == commit { print $column }' "$here/README.md")
+    clock "${listed:-$time}"
+}
+
 # extend_authority FOLDER: signs the CA's certificate again before its ten years end. Key, name and extensions stay.
 extend_authority() {
     if ! openssl x509 -in "$1/ca.crt" -noout -checkend $((400 * 86400)) >/dev/null; then
