@@ -14,7 +14,8 @@ extension ProcessTests {
         try await small.form()
         // The library shifts timers only by the offset that a process starts with.
         small.cluster.killAll()
-        try clock.set(milliseconds: 86_400_000)
+        // Further than a single voter jumps.
+        try clock.set(milliseconds: 40 * 86_400_000)
         try small.cluster.startAll()
         let log: String = try small.storage.logFile
         try await wait(for: "the alarm", seconds: 60) { try Files.text(log).contains("alarm=CLOCK") }

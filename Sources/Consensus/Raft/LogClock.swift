@@ -1,9 +1,12 @@
 import Core
 
-/// The log's time at a leader: it follows the driver's time, but never runs backwards and never jumps.
+/// The log's time at a leader: it follows the driver's time, but never runs backwards, and jumps only where the driver
+/// allows it.
 struct LogClock: Sendable {
     /// By the latest tick.
     var wall = LogTime.zero
+    /// The time to which the log's time may jump.
+    var reach: LogTime = .zero
     private let stepTicks: Int
     private let alarmTicks: Int
     /// The tick of the last step that was shorter than the wall clock asked for.
@@ -24,6 +27,7 @@ struct LogClock: Sendable {
     /// A wall clock far ahead is followed by `Limits.logTimeStepMilliseconds` at a time, once in
     /// `Limits.logTimeIdleMilliseconds`: many entries a second must not make a wrong clock's jump out of many steps.
     mutating func stamp(after last: LogTime, now: Int) -> (LogTime, RaftAlarm?) {
+        if jumps(after: last) { return (reach, nil) }
         let ahead = wall.milliseconds - last.milliseconds
         if ahead < 0 {
             return (last, isBehind(last) ? alarm(.clockBehind(milliseconds: -ahead), now) : nil)
@@ -34,6 +38,9 @@ struct LogClock: Sendable {
         steppedAt = now
         return (LogTime(milliseconds: last.milliseconds + Limits.logTimeStepMilliseconds), alarm)
     }
+
+    /// Whether the entry after one of this time is stamped with `reach`.
+    func jumps(after last: LogTime) -> Bool { reach.milliseconds - last.milliseconds > Limits.logTimeStepMilliseconds }
 
     /// Whether the wall clock is so far behind this log time that the log's time stands still.
     func isBehind(_ time: LogTime) -> Bool { time.milliseconds - wall.milliseconds > Self.toleranceMilliseconds }

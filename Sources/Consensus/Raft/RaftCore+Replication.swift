@@ -50,6 +50,14 @@ extension RaftCore {
 
     // MARK: Time
 
+    mutating func mayJump(to time: LogTime) {
+        clock.reach = time
+        clock.wall = max(clock.wall, time)
+        guard role == .leader, takesProposals, clock.jumps(after: log.lastTime) else { return }
+        appendOwn(.time)
+        broadcastAppends()
+    }
+
     mutating func tickLeader() {
         guard hearsQuorum else { return becomeFollower(term, leader: .none) }
         tickLeases()

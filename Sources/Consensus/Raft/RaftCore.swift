@@ -173,6 +173,7 @@ package struct RaftCore: Sendable {
         switch event {
         case let .tick(wall): tick(wall)
         case let .clocks(verdict, wall): (clockVerdict, clock.wall) = (verdict, LogTime(milliseconds: wall))
+        case let .mayJump(time): mayJump(to: time)
         case let .message(message): receive(message)
         case let .propose(proposals): propose(proposals)
         case let .proposeMembership(id, next): proposeMembership(id, next)

@@ -7,6 +7,9 @@ package enum RaftEvent: Sendable {
     case tick(wallMilliseconds: Int64)
     /// The driver has compared the voters' wall clocks. `wallMilliseconds`: as in a tick.
     case clocks(ClockVerdict, wallMilliseconds: Int64)
+    /// The log's time may jump to this time, which the driver's has reached; `.zero` withdraws that. A leader logs it
+    /// at once.
+    case mayJump(to: LogTime)
     /// A message from another node. One for another node than this is dropped.
     case message(RaftMessage)
     /// Commands to be replicated, in this order. Each is answered by `accepted` or `refused` in the same step.

@@ -160,6 +160,8 @@ package struct ReplicaOptions: Sendable {
     package var comparisonMilliseconds: Int64 = 10_000
     /// Whether an archive asks for the committed log (`Replica.committed`), which is then kept for it.
     package var isArchived: Bool = false
+    /// The latest time to which the log's time may jump in a cluster of so many voters. By default it never jumps.
+    package var jumpLimit: @Sendable (_ voters: Int) -> LogTime = { _ in .zero }
     /// What writes draw on when the disk is full.
     package var reserve: SpaceReserve?
     /// The membership of a new cluster, in force until the log has one.

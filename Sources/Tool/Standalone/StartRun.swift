@@ -223,7 +223,7 @@ final class StartRun {
         try folder.record(.done)
     }
 
-    /// Whether the log's time has to catch up after a standstill.
+    /// Whether the log's time has to catch up after a standstill that was too long for one jump.
     private func tellOfLogTime() async throws -> Bool {
         let (step, pause) = (Limits.logTimeStepMilliseconds, Limits.logTimeIdleMilliseconds)
         guard let lag = try await lag() else { return false }
@@ -236,7 +236,7 @@ final class StartRun {
         let behind = HumanText.duration(seconds: Int(lag / 1_000))
         let needed = HumanText.duration(seconds: Int(lag / (step - pause) * pause / 1_000))
         StandardStreams.warn("the log's time is \(behind) behind the clock, and needs about \(needed) to catch up")
-        StandardStreams.warn("until then, agreements that expired meanwhile are in force, and those that began are not")
+        StandardStreams.warn("until then, writes get earlier times, and agreements that began meanwhile are not in force")
         return true
     }
 

@@ -217,7 +217,7 @@ import Testing
         #expect(other.effects == [.refused(ProposalID(1), .busy)])
     }
 
-    @Test func logTimeNeverRunsBackAndNeverJumps() {
+    @Test func logTimeNeverRunsBackAndNeverJumpsUnasked() {
         var clock = LogClock(tickMilliseconds: 10)
         func stamp(_ wall: Int64, _ last: Int64, _ now: Int) -> (Int64, RaftAlarm?) {
             clock.wall = LogTime(milliseconds: wall)

@@ -121,7 +121,7 @@ final class LoggingNode {
                 index: LogIndex(UInt64(place + 1)), term: Term(1), kind: .command,
                 time: LogTime(milliseconds: Self.time(daysAgo: past.daysAgo)), payload: past.command.encoded())
         }
-        // The log time would catch up only by minutes.
+        // A jump of the log time would keep files from expiring.
         let last = LogTime(milliseconds: WallClock.now())
         entries.append(LogEntry(index: LogIndex(UInt64(entries.count + 1)), term: Term(1), kind: .time, time: last))
         try log.append(entries, hardState: HardState(term: Term(1)))

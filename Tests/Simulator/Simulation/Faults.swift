@@ -22,6 +22,7 @@ package struct FaultSet: OptionSet, Sendable {
     package static let transfer = FaultSet(rawValue: 1 << 16)
     package static let rot = FaultSet(rawValue: 1 << 17)
     package static let putBack = FaultSet(rawValue: 1 << 18)
+    package static let outage = FaultSet(rawValue: 1 << 24)
 
     /// Every fault with its name on the command line.
     package static let named: [(name: String, fault: FaultSet, meaning: String)] = [
@@ -44,6 +45,7 @@ package struct FaultSet: OptionSet, Sendable {
         ("transfer", .transfer, "leadership is handed over, nodes are drained, and some are told to campaign without a hand-over"),
         ("rot", .rot, "a state is found to be damaged, by a reader, by an entry, by a checkpoint, by comparison with the others or at a start that cannot open it: it must be rebuilt and meanwhile serve nobody"),
         ("putBack", .putBack, "a directory is put back to an earlier state under the same identity, or a copy of it runs beside it: it must be refused until it is replaced"),
+        ("outage", .outage, "all nodes lose power for minutes to days, and the log's time jumps; no seed chooses this"),
     ]
 
     package static let all: FaultSet = named.reduce(into: []) { $0.formUnion($1.fault) }
@@ -55,6 +57,7 @@ package struct FaultSet: OptionSet, Sendable {
 /// A fault that comes again and again; how often is the seed's choice.
 enum Fault: String, CaseIterable {
     case crash, stop, pause, partition, slowDisk, diskError, diskFull, wipe, clock, identity, damage, transfer, rot, putBack
+    case outage
 
     var set: FaultSet {
         switch self {
@@ -72,6 +75,7 @@ enum Fault: String, CaseIterable {
         case .transfer: .transfer
         case .rot: .rot
         case .putBack: .putBack
+        case .outage: .outage
         }
     }
 }

@@ -18,6 +18,7 @@ extension World {
             case .transfer: 1_000_000_000
             case .rot: 1_200_000_000
             case .putBack: 250_000_000
+            case .outage: 3_000_000_000
             }
         queue.push(.fault(fault), at: time + dice.within(mean / 4...mean * 2) / settings.haste)
     }
@@ -67,6 +68,9 @@ extension World {
         case .damage: damage(node)
         case .rot: rot(node)
         case .putBack: goOnPuttingBack()
+        case .outage:
+            guard twin?.isUp != true, !nodes.contains(where: isToBeRefused) else { return }
+            cutAllPower(forMinutes: dice.pick([11, 14 * 60, 3 * 24 * 60]))
         case .transfer: moveLeadership(node)
         }
     }

@@ -38,6 +38,7 @@ extension World {
         completeCopies()
         rewrites?.finish()
         checkRest()
+        checkTimeAfterOutages()
         archive?.check()
     }
 

@@ -39,6 +39,7 @@ extension World {
         options.wantsLease = settings.usesLeases && !node.isVoterAtFirst
         options.isArchived = settings.hasArchive && node.place < SimulatedArchive.nodeCount
         if rewrites != nil { options.snapshotBytesPerSecond = SimulatedRewrites.bytesPerSecond }
+        if settings.jumpsOverOutages { options.jumpLimit = { _ in LogTime(milliseconds: .max) } }
         let settings = settings
         let promotionEntries = dice.permille(300) ? dice.below(20) : nil
         options.adjustCore = { core in

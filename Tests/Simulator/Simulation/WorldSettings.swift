@@ -64,6 +64,8 @@ package struct WorldSettings: Sendable {
     let readsDirectly: Bool
     /// Whether nodes gather their clients' commands and propose them together. No seed chooses that.
     package var usesGroups = false
+    /// Whether the log's time may jump, as in a node. Without the fault `outage` only a test chooses that.
+    var jumpsOverOutages: Bool = false
     /// How many times as often as usual something goes wrong.
     package var haste: UInt64 = 1
     /// For tests of the simulator itself: what is broken.
@@ -120,7 +122,7 @@ package struct WorldSettings: Sendable {
         clients = 3 + dice.below(4)
         var chosen = FaultSet()
         let share = [250, 500, 800][dice.below(3)]
-        for (_, fault, _) in FaultSet.named where fault != .rot && fault != .putBack && dice.permille(share) { chosen.insert(fault) }
+        for (_, fault, _) in FaultSet.named where fault != .rot && fault != .putBack && fault != .outage && dice.permille(share) { chosen.insert(fault) }
         var apart = Dice(seed: seed ^ 0x0207)
         if apart.permille(300) { chosen.insert(.rot) }
         usesRights = usesStore && apart.permille(800)
@@ -156,6 +158,7 @@ package struct WorldSettings: Sendable {
         if usesSegmentLog || usesStore { self.faults.remove(.putBack) }
         thinkNanoseconds = [2_000_000, 10_000_000, 40_000_000][dice.below(3)]
         usesLeases = dice.permille(400)
+        jumpsOverOutages = self.faults.contains(.outage)
     }
 
     /// Gives a world with real stores all features at once, and wrong clocks.

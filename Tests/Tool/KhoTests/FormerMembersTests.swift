@@ -83,7 +83,7 @@ import Testing
         var cluster = members([gone], voters: [1]).cluster
         cluster.time = WallClock.now() + ahead
         func start(_ option: String) throws -> Int64 {
-            try NewClusterOptions.parse([option]).clock(after: cluster, mayAsk: false) ?? cluster.time
+            try NewClusterOptions.parse([option]).clock(after: cluster) ?? cluster.time
         }
         #expect(try start("--trust-clock") == cluster.time)
         #expect(try start("--rewind-time") < cluster.time)
@@ -92,20 +92,12 @@ import Testing
     @Test func aClockEntersTheLogOnlyWhenItIsTrusted() throws {
         var cluster = members([gone], voters: [1]).cluster
         cluster.time = WallClock.now() - 200 * 86_400_000
-        #expect(try NewClusterOptions.parse([]).clock(after: cluster, mayAsk: false) == nil)
-        let trusted = try NewClusterOptions.parse(["--trust-clock"]).clock(after: cluster, mayAsk: false)
+        #expect(try NewClusterOptions.parse([]).clock(after: cluster) == nil)
+        let trusted = try NewClusterOptions.parse(["--trust-clock"]).clock(after: cluster)
         #expect(try #require(trusted) >= cluster.time + 200 * 86_400_000)
         // A restore must not put agreements into force that have expired since the backup.
-        #expect(try NewClusterOptions.parse([]).clock(after: cluster, mayAsk: false, expectsGap: true) != nil)
-        var questions = 0
-        for expectsGap in [true, false] {
-            let clock = try NewClusterOptions.parse([]).clock(after: cluster, mayAsk: true, expectsGap: expectsGap) {
-                questions += 1
-                return false
-            }
-            #expect((clock != nil) == expectsGap && questions == (expectsGap ? 0 : 1))
-        }
+        #expect(try NewClusterOptions.parse([]).clock(after: cluster, expectsGap: true) != nil)
         let kept = try NewClusterOptions.parse(["--keep-time"])
-        #expect(kept.clock(after: cluster, mayAsk: false, expectsGap: true) == nil)
+        #expect(kept.clock(after: cluster, expectsGap: true) == nil)
     }
 }

@@ -8,6 +8,9 @@ struct ClockPoll {
 
     private let context: ReplicaContext
     private var clocks: VoterClocks
+    private var downtime: Downtime = Downtime()
+    /// Whether a majority has told its clocks since the start.
+    private var hasHeardMajority: Bool = false
     /// Voters whose release cannot read the question.
     private var older: [NodeID] = []
     private var askedAt: Int64?
@@ -18,6 +21,7 @@ struct ClockPoll {
     init(_ context: ReplicaContext) {
         self.context = context
         clocks = VoterClocks(of: context.options.node)
+        context.standing.clusterOffset = context.host.wallMilliseconds() - context.nowMilliseconds
     }
 
     /// Whether no majority agrees, or this node's clock is far from the majority's.
@@ -51,11 +55,23 @@ struct ClockPoll {
         clocks.hear(wall, from: node, askedAt: askedAt, now: context.nowMilliseconds)
     }
 
+    /// The time to which the log time may jump by the last `compare`; `.zero` if it may not.
+    mutating func reach(of core: borrowing RaftCore) -> LogTime {
+        let reach = downtime.reach(
+            by: finding, logTime: core.lastTime, hasLeader: core.status.leader != .none, now: context.nowMilliseconds)
+        guard let reach else { return .zero }
+        return min(reach, context.options.jumpLimit(core.membership.voters.count))
+    }
+
     /// Renews `finding`. Returns a disagreement to log, at most once a minute.
     mutating func compare(logTime: LogTime, in membership: Membership) -> RaftAlarm? {
         let now: Int64 = context.nowMilliseconds
-        finding = clocks.compare(
-            wall: context.host.wallMilliseconds(), now: now, logTime: logTime, in: membership, older: older)
+        let wall: Int64 = context.host.wallMilliseconds()
+        finding = clocks.compare(wall: wall, now: now, logTime: logTime, in: membership, older: older)
+        hasHeardMajority = hasHeardMajority || finding.isOfMajority
+        if finding.isOfMajority || !hasHeardMajority {
+            context.standing.clusterOffset = (hasHeardMajority ? finding.time : wall) - now
+        }
         let error: Int64 = finding.ownError ?? 0
         let isWrong: Bool = abs(error) > Limits.clockContradictionMilliseconds
         context.standing.votersOffset = finding.ownError == nil ? nil : finding.time - now

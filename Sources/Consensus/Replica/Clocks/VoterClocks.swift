@@ -27,6 +27,9 @@ struct VoterClocks {
         var ownError: Int64?
         /// The distance from the earliest to the latest clock, if a majority has answered and no majority agrees.
         var spread: Int64?
+
+        /// Whether a majority has told its clocks, so that a minority of wrong ones cannot have moved `time` ahead.
+        var isOfMajority: Bool { ownError != nil || spread != nil }
     }
 
     private typealias Clock = (node: NodeID, time: Int64)

@@ -25,6 +25,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     private var nextNumber: UInt64
     private var clockAlarm = ClockAlarm()
     private var clocks: ClockPoll
+    /// As the core was last told.
+    private var reach: LogTime = .zero
     private(set) var isDraining = false
     private(set) var shortages = Shortages()
     /// Whether the node leads only if no other can.
@@ -110,6 +112,11 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     }
 
     func take(_ events: [ReplicaEvent]) -> LanePause {
+        // After a suspension, what has waited must not be stamped with the time before it.
+        if installing == nil, host.now() > nextTick.adding(milliseconds: UInt64(Limits.logTimeLagMilliseconds)) {
+            compareClocks()
+            step(.clocks(clocks.finding.verdict, wallMilliseconds: clocks.finding.time))
+        }
         for event in events { hear(event) }
         flushProposals()
         flushReads()
@@ -167,6 +174,10 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         if let alarm = clocks.compare(logTime: core.lastTime, in: core.membership) { onAlarm(alarm) }
         let finding: VoterClocks.Finding = clocks.finding
         if finding.verdict != before { step(.clocks(finding.verdict, wallMilliseconds: finding.time)) }
+        let allowed: LogTime = clocks.reach(of: core)
+        guard allowed != reach else { return }
+        reach = allowed
+        step(.mayJump(to: allowed))
     }
 
     /// Takes an event, or puts it off while a snapshot is being installed.

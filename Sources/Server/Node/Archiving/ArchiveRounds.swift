@@ -24,6 +24,8 @@ final class ArchiveRounds {
         let applied: @Sendable () -> (index: LogIndex, time: LogTime)
         /// `Replica.committed`; nil on a query node.
         var committed: (@Sendable (CommittedRequest, @escaping @Sendable (CommittedItems?) -> Void) -> Void)?
+        /// The latest time by which pieces may expire.
+        var expiryTime: @Sendable () -> Int64 = { .max }
         /// Makes the source of `logs/`, each time that the folder is opened.
         let lines: @Sendable () -> (any LineSource)?
     }
@@ -67,8 +69,9 @@ final class ArchiveRounds {
         attempt { () throws(DiskError) in try lines?.archive(to: archive.store, now: WallClock.now(), isLast: isLast) }
         if needsUpkeep {
             nextUpkeep = now.adding(milliseconds: Self.upkeepMilliseconds)
-            // This machine's clock alone makes no piece old.
-            let today: LocalDay = .init(at: min(WallClock.now(), inputs.applied().time.milliseconds))
+            // This machine's clock alone makes no piece old, nor does a recent jump of the log time.
+            let time: Int64 = min(inputs.applied().time.milliseconds, inputs.expiryTime())
+            let today: LocalDay = .init(at: min(WallClock.now(), time))
             attempt { () throws(DiskError) in try archive.tend(at: now, today: today) }
         }
         if needsUpkeep || archive.log.lastPiece != last {

@@ -15,6 +15,7 @@ final class DisclosureUpkeep: Sendable {
     /// Nil unless the node archives.
     let archiveFlush: LineFlush?
     private let log: DisclosureLog
+    private let jumps: JumpKeeper
     private let store: StateStore
     private let replica: Replica
     private let configuration: NodeConfiguration
@@ -27,10 +28,11 @@ final class DisclosureUpkeep: Sendable {
     private static let pause = Duration.seconds(30)
 
     init(
-        _ log: DisclosureLog, timekeeper: DisclosureTimekeeper, store: StateStore, replica: Replica,
+        _ log: DisclosureLog, timekeeper: DisclosureTimekeeper, jumps: JumpKeeper, store: StateStore, replica: Replica,
         configuration: NodeConfiguration, logger: Logger
     ) {
         self.timekeeper = timekeeper
+        self.jumps = jumps
         archiveFlush = configuration.archive == nil ? nil : LineFlush()
         expiry = DisclosureExpiry(directory: configuration.data, keepDays: configuration.disclosures.keepDays)
         (self.log, self.store, self.replica, self.configuration, self.logger) = (
@@ -135,7 +137,7 @@ final class DisclosureUpkeep: Sendable {
         repeat {
             // By the cluster's time too, so that one clock that jumps ahead removes nothing.
             let time = try? store.withReadView { view throws(StoreError) in view.state.time.milliseconds }
-            let today = LocalDay(at: min(log.now, time ?? 0))
+            let today = LocalDay(at: min(log.now, time ?? 0, jumps.expiryTime))
             let done = await Blocking.run { [self] in
                 if store.level.logsDisclosures { expiry.noteRemoval(by: today, on: LocalDay(at: log.now)) }
                 return Result { () throws(DiskError) in try log.tidy(on: today, marks: marks) }

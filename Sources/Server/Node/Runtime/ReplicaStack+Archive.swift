@@ -10,7 +10,7 @@ extension ReplicaStack {
     /// Makes the node's archiving thread; nil if the node does not archive. Touches no file.
     static func makeArchive(
         _ configuration: NodeConfiguration, origin: PieceOrigin, store: StateStore, replica: Replica,
-        disclosures: DisclosureLog, flush: LineFlush?
+        disclosures: DisclosureLog, flush: LineFlush?, jumps: JumpKeeper
     ) -> ArchiveLane? {
         guard let settings = configuration.archive, let flush else { return nil }
         var inputs: ArchiveRounds.Inputs = .init(
@@ -28,6 +28,7 @@ extension ReplicaStack {
                 }
             })
         if configuration.role == .storage { inputs.committed = { replica.committed($0, $1) } }
+        inputs.expiryTime = { jumps.expiryTime }
         return ArchiveLane(inputs)
     }
 

@@ -32,6 +32,7 @@ final class ReplicaStack: AdministeredStack {
     let disclosures: DisclosureLog
     let disclosureUpkeep: DisclosureUpkeep
     let gaps: GapLedger
+    private let jumps: JumpKeeper
     private let indexBuilder: IndexBuilder
     let rescan = RescanJob()
     let backup = BackupJob()
@@ -106,9 +107,13 @@ final class ReplicaStack: AdministeredStack {
             let revocations = try? store.withReadView { view throws(StoreError) in view.catalogue.revocations }
             adapter.take(revocations ?? [])
         }
+        let jumps = JumpKeeper(directory: directory, logTime: max(store.applied.time, recovered.entries.last?.time ?? .zero))
+        self.jumps = jumps
+        var replicaOptions = ReplicaOptions(configuration, place: place, incarnation: identity.incarnation, reserve: reserve)
+        replicaOptions.jumpLimit = { jumps.limit(voters: $0) }
         do throws(ReplicaFailure) {
             replica = try Replica(
-                options: ReplicaOptions(configuration, place: place, incarnation: identity.incarnation, reserve: reserve), machine: store, log: log, recovered: recovered, transport: adapter,
+                options: replicaOptions, machine: store, log: log, recovered: recovered, transport: adapter,
                 host: .system.withLoop(on: EventLoopLane(loops.peers.next())), failed: { failed(.replica($0)) },
                 alarm: { logger.warning("the clocks disagree", metadata: ["alarm": "\($0)"]) },
                 repair: { [backup] event in
@@ -136,15 +141,15 @@ final class ReplicaStack: AdministeredStack {
             configuration, store: store, clock: clock, end: gaps.end, audit: audit, logger: logger)
         let timekeeper = DisclosureTimekeeper(clock: clock, store: store, replica: replica, loop: loops.peers.next())
         disclosureUpkeep = DisclosureUpkeep(
-            disclosures, timekeeper: timekeeper, store: store, replica: replica, configuration: configuration,
-            logger: logger)
+            disclosures, timekeeper: timekeeper, jumps: jumps, store: store, replica: replica,
+            configuration: configuration, logger: logger)
         rewrites = RewriteKeeper(
             configuration, place: place, hasJoined: !identity.hasFiles && !place.firstMembership.isVoter(place.node),
             store: store, replica: replica, peers: adapter, audit: audit, logger: logger)
         let origin = PieceOrigin(cluster: place.cluster, clusterName: identity.clusterName, node: identity.name)
         archive = Self.makeArchive(
             configuration, origin: origin, store: store, replica: replica, disclosures: disclosures,
-            flush: disclosureUpkeep.archiveFlush)
+            flush: disclosureUpkeep.archiveFlush, jumps: jumps)
         terms = TermsPoll(
             of: place.node, own: { [rewrites, archive] in MemberTerms(configuration, rewrites, archive) },
             send: { [adapter] in _ = adapter.send($0, to: $1, bulk: false) })
@@ -212,6 +217,7 @@ final class ReplicaStack: AdministeredStack {
         do throws(PeerError) { try await peers.start() } catch { throw .peers(error) }
         adapter.connect(network: peers, replica: replica, rewrites: rewrites, terms: terms)
         replica.start()
+        jumps.start(store: store, replica: replica)
         archive?.start()
         indexBuilder.start()
         disclosureUpkeep.start()
@@ -235,6 +241,7 @@ final class ReplicaStack: AdministeredStack {
         gaps.stop()
         if disclosures.hasWrittenLastCounts { await Blocking.run { [gaps] in gaps.noteProperStop() } }
         await rewrites.stop()
+        await jumps.stop()
         rescan.cancel()
         backup.abort("the node stops")
         if let archive, await !Blocking.run({ archive.stop() }) {

@@ -177,7 +177,11 @@ package final class LocalBackup {
         guard let keep, let entries = try? folder.entries() else { return false }
         let before = deleted.count
         // This machine's clock alone makes no backup old: the log's time must agree.
-        let now = min(now, backup.start.origin?.time ?? now)
+        // A recent jump of that time does not count either.
+        let logTime = LogTime(milliseconds: backup.start.origin?.time ?? self.now)
+        var jumps = TimeJumpFiles(directory: configuration.data).read() ?? TimeJumps(at: logTime)
+        jumps.advance(by: 0, to: logTime)
+        let now = min(self.now, jumps.expiryTime)
         let found = FoundBackups(in: folder)
         let expired = BackupFolder.surplus(found.withDropped(entries), keep: keep, now: now, countingToday: forNew)
         for entry in expired where !forNew && !entries.contains(entry) { found.remove(entry) }

@@ -32,16 +32,13 @@ struct NewClusterOptions: ParsableArguments {
         if let warning = members.warning { StandardStreams.warn(warning) }
     }
 
-    /// The time at which the new cluster is to begin; nil to keep the log's, which the leader moves on in steps. The
-    /// log's time never runs back, so a clock that is ahead ends agreements early. Only `--rewind-time` returns a
-    /// time before the last entry.
+    /// The time at which the new cluster is to begin; nil to keep the log's, which the node moves on as after an
+    /// outage. The log's time never runs back, so a clock that is ahead ends agreements early. Only `--rewind-time`
+    /// returns a time before the last entry.
     ///
-    /// - Parameter expectsGap: whether the clock is trusted without a question, unless `--keep-time` is given. A backup
+    /// - Parameter expectsGap: whether the clock is trusted without a limit, unless `--keep-time` is given. A backup
     ///   may be months old, and agreements that have expired since must not be in force again.
-    func clock(
-        after cluster: FormerCluster, mayAsk: Bool, expectsGap: Bool = false,
-        isConfirmed: () -> Bool = NewClusterOptions.askForClock
-    ) -> Int64? {
+    func clock(after cluster: FormerCluster, expectsGap: Bool = false) -> Int64? {
         let now = WallClock.now(), ahead = now - cluster.time
         let (time, span) = (TimestampText.write(now), HumanText.duration(seconds: Int(abs(ahead) / 1_000)))
         if rewindTime, ahead < 0 {
@@ -56,21 +53,25 @@ struct NewClusterOptions: ParsableArguments {
             return nil
         }
         StandardStreams.note("this machine's clock says \(time), \(span) after the last entry")
-        if isPresumed, !trustClock {
+        let rest = keepTime ? ahead : ahead - Limits.loneJumpMilliseconds
+        let isReached = isPresumed || rest <= Limits.logTimeStepMilliseconds
+        if isReached, !trustClock {
             let last = TimestampText.write(cluster.time)
             StandardStreams.note("the new cluster takes this clock; with --keep-time it would begin at \(last)")
         }
-        if isPresumed || mayAsk && !dryRun && !keepTime && isConfirmed() { return now }
-        let steps = ahead / (Limits.logTimeStepMilliseconds - Limits.logTimeIdleMilliseconds)
+        if isReached { return isPresumed ? now : nil }
+        let steps = rest / (Limits.logTimeStepMilliseconds - Limits.logTimeIdleMilliseconds)
         let wait = HumanText.duration(seconds: Int(steps * Limits.logTimeIdleMilliseconds / 1_000))
-        StandardStreams.warn("the new cluster needs \(wait) to reach that time; until then agreements expire late")
+        StandardStreams.warn("the new cluster needs \(wait) to reach that time; until then writes get earlier times")
         StandardStreams.note("if this clock is right, --trust-clock sets the time at once")
         return nil
     }
 
-    /// False also where there is no terminal.
-    static func askForClock() -> Bool {
-        (try? Confirmation.ask("is this clock right", act: "", remedy: "", refusal: "")) != nil
+    /// Tells the new cluster's node whether its log time may jump.
+    func noteTime(for configuration: NodeConfiguration) throws(CommandError) {
+        do throws(FileError) { try TimeJumpFiles(directory: configuration.data).keepTime(keepTime) } catch {
+            throw .file(error)
+        }
     }
 
     /// The last words of both commands.
