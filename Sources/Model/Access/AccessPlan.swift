@@ -104,12 +104,13 @@ package final class AccessPlan: Sendable {
         for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, level: Level = .newest,
         horizon: LogTime = .zero
     ) -> AccessPlan {
-        compile(for: principal, dataset: dataset, in: catalogue, at: time, max(time, horizon), level: level, heeding: .all)
+        let horizon = max(time, horizon)
+        return compile(for: principal, dataset: dataset, in: catalogue, at: time, horizon, level: level, heeding: .all)
     }
 
     private static func compile(
-        for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, _ horizon: LogTime, level: Level,
-        heeding: HeededPauses
+        for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, _ horizon: LogTime,
+        level: Level, heeding: HeededPauses
     ) -> AccessPlan {
         var pausing = Pausing()
         var agreementEnds: [LogTime] = []
@@ -164,12 +165,14 @@ package final class AccessPlan: Sendable {
         if !grants.isEmpty || isAgreementPaused, !grants.contains(where: { $0.source == .owner }) {
             expect(dataset.pauses.pending(at: time))
             pausing.resumed = dataset.pauses.resumed(by: time)
-            pausing.isOfDataset = heeding == .all && (dataset.pauses.isInForce(at: time) || dataset.pauses.isInForce(at: horizon))
+            let isPaused = dataset.pauses.isInForce(at: time) || dataset.pauses.isInForce(at: horizon)
+            pausing.isOfDataset = heeding == .all && isPaused
         }
         if let end = pausing.isOfDataset ? dataset.pauses.last?.until : Pausing.nextEnd(among: agreementEnds) {
             let fewer: HeededPauses = .ofAgreements(endingAfter: pausing.isOfDataset ? time : end)
             pausing.end = end
-            pausing.lifted = compile(for: principal, dataset: dataset, in: catalogue, at: time, horizon, level: level, heeding: fewer)
+            pausing.lifted = compile(
+                for: principal, dataset: dataset, in: catalogue, at: time, horizon, level: level, heeding: fewer)
         }
         if pausing.isOfDataset { (grants, terms) = ([], []) }
         return AccessPlan(

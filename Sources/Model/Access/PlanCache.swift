@@ -20,8 +20,8 @@ package struct PlanCache {
 
     package init(limit: Int = 10_000) { self.limit = limit }
 
-    /// Compiles by this horizon from now on; `.zero` while the log's time does not lag. Only for readers. A change drops
-    /// the plans that depend on a time.
+    /// Compiles by this horizon from now on; `.zero` while the log's time does not lag. Only for readers. A change
+    /// drops the plans that depend on a time.
     @inline(__always)
     package mutating func follow(horizon new: LogTime) { if new != horizon { move(horizon: new) } }
 
@@ -65,7 +65,8 @@ package struct PlanCache {
             last = nil
             return nil
         }
-        let plan = AccessPlan.compile(for: principal, dataset: dataset, in: catalogue, at: time, level: level, horizon: horizon)
+        let plan = AccessPlan.compile(
+            for: principal, dataset: dataset, in: catalogue, at: time, level: level, horizon: horizon)
         if plans.count >= limit {
             for old in plans.values { drop(old) }
             plans.removeAll(keepingCapacity: true)

@@ -236,7 +236,8 @@ final class StartRun {
         let behind = HumanText.duration(seconds: Int(lag / 1_000))
         let needed = HumanText.duration(seconds: Int(lag / (step - pause) * pause / 1_000))
         StandardStreams.warn("the log's time is \(behind) behind the clock, and needs about \(needed) to catch up")
-        StandardStreams.warn("until then, writes get earlier times, and agreements that began meanwhile are not in force")
+        StandardStreams.warn(
+            "until then, writes get earlier times, and agreements that began meanwhile are not in force")
         return true
     }
 

@@ -107,9 +107,11 @@ final class ReplicaStack: AdministeredStack {
             let revocations = try? store.withReadView { view throws(StoreError) in view.catalogue.revocations }
             adapter.take(revocations ?? [])
         }
-        let jumps = JumpKeeper(directory: directory, logTime: max(store.applied.time, recovered.entries.last?.time ?? .zero))
+        let jumps = JumpKeeper(
+            directory: directory, logTime: max(store.applied.time, recovered.entries.last?.time ?? .zero))
         self.jumps = jumps
-        var replicaOptions = ReplicaOptions(configuration, place: place, incarnation: identity.incarnation, reserve: reserve)
+        var replicaOptions = ReplicaOptions(
+            configuration, place: place, incarnation: identity.incarnation, reserve: reserve)
         replicaOptions.jumpLimit = { jumps.limit(voters: $0) }
         do throws(ReplicaFailure) {
             replica = try Replica(
