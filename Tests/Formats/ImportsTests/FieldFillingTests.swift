@@ -40,4 +40,26 @@ import Testing
         #expect(write.kind == .update)
         #expect(write.condition == WriteCondition.modifiedAt(LogIndex(7)))
     }
+
+    @Test func aLineOfAnotherPersonIsRejected() throws {
+        let person = FieldID(1)
+        let note = FieldID(2)
+        let old: [(FieldID, Value)] = [(person, .string("024")), (note, .string("lost"))]
+        func target(_ number: Value, empty: [FieldID]) -> FieldFilling.Target {
+            FieldFilling.Target(modifiedAt: LogIndex(7), emptyFields: empty, person: number)
+        }
+        let targets: [[UInt8]: FieldFilling.Target] = [
+            [1]: target(.string("024"), empty: [note]), [2]: target(.string("099"), empty: [note]),
+            [3]: target(.null, empty: [note]), [4]: target(.null, empty: [person, note]),
+        ]
+        let rows = Rows((1...4).map { (line: Int) in MappedRecord(line: line, key: [UInt8(line)], values: old) })
+        let filling = FieldFilling(rows, dataset: DatasetID(3), person: person, targets: targets)
+        var filled: [Int] = []
+        var rejected: [Int] = []
+        while let row = try filling.next() {
+            if case .record = row.outcome { filled.append(row.line) } else { rejected.append(row.line) }
+        }
+        #expect(filled == [1, 4])
+        #expect(rejected == [2, 3])
+    }
 }

@@ -74,9 +74,6 @@ extension NodeCommand {
             folder.remove()
             if let target { folder.remove(onInterruption: OutputFile.part(of: target)) }
             StandardStreams.warn(LaterErasures.unknownToBackup)
-            if fields != nil {
-                StandardStreams.warn("a key that was deleted since may be another person's now; use the archive")
-            }
             try write(records, format)
         }
 
@@ -105,37 +102,47 @@ extension NodeCommand {
             let records: BackupRecords = try replaying { () throws(ReplayError) in
                 try BackupRecords(replay, dataset: described)
             }
-            var deleted: Set<[UInt8]> = []
+            var later: LaterWrites?
             if fields != nil {
-                deleted = try replaying { () throws(ReplayError) in
-                    try LaterDeletions.keys(
-                        of: described.id, after: found.index, in: found.cluster, passesFaults: force)
+                later = try replaying { () throws(ReplayError) -> LaterWrites in
+                    try LaterWrites(to: described.id, after: found.index, in: found.cluster, passesFaults: force)
                 }
             }
             StandardStreams.note(.relayed(NodeCommand.heading(data: found.index, replay.position.time.milliseconds)))
             // The state stays readable through its map, and a closed pipe ends the process without leaving it.
             folder.remove()
             if let target { folder.remove(onInterruption: OutputFile.part(of: target)) }
-            try write(records, format, without: deleted)
+            try write(records, format, later: later)
         }
 
-        private func write(_ records: BackupRecords, _ format: ExportFormat, without deleted: Set<[UInt8]> = []) throws
-        {
+        /// - Parameter later: nil for a single backup, and without `--fields`.
+        private func write(_ records: BackupRecords, _ format: ExportFormat, later: LaterWrites? = nil) throws {
             let dataset = records.dataset
             let chosen = try chosenFields(of: dataset)
+            var columns = chosen ?? dataset.schema.fields
+            var knowsPerson = dataset.person == .key
+            // By this column, --fill tells a record that is another person's now.
+            if case .field(let id)? = dataset.person, let person = dataset.schema.field(id),
+                !columns.contains(where: { $0.id == id })
+            {
+                columns.append(person)
+                knowsPerson = true
+            }
             var writer = RecordWriter(
                 format == .csv ? .csv(CSVDialect(hasByteOrderMark: bom)) : .jsonl,
-                RecordColumns(keyName: dataset.keyName, fields: chosen ?? dataset.schema.fields))
+                RecordColumns(keyName: dataset.keyName, fields: columns))
             var output = try ExportFile.open(target, nil, resuming: false, isPrivate: true)
             var failure: (any Error)?
             var omitted = 0
+            var changed: [[UInt8]] = []
             do throws(RestoreError) {
                 try Self.written { () throws(RecordWriterError) in try writer.begin(into: &output.pending) }
                 try records.forEach { key, record in
-                    guard !deleted.contains(key) else {
+                    guard later?.deleted.contains(key) != true else {
                         omitted += 1
                         return true
                     }
+                    if !knowsPerson, later?.changed.contains(key) == true { changed.append(key) }
                     do {
                         try writer.write(record: record.span.bytes, key: key.span.bytes, into: &output.pending)
                         try output.wrote(key: key)
@@ -159,6 +166,7 @@ extension NodeCommand {
                 StandardStreams.note(
                     "records that --fields leaves out, since they were deleted later: \(HumanText.grouped(omitted))")
             }
+            if chosen != nil, !knowsPerson { Self.warn(ofChanged: later == nil ? nil : changed) }
             if let definition { try writeDefinition(of: records, to: definition) }
             let file = output.isStream ? "FILE" : target ?? "FILE", context = Self.context(of: records)
             let command: Message =
@@ -176,6 +184,21 @@ extension NodeCommand {
             guard definition == nil else { return }
             StandardStreams.warn(
                 "that import takes back later corrections and deletions; for a deleted field, extract with --fields")
+        }
+
+        /// For records that `--fill` can match by key alone.
+        ///
+        /// - Parameter keys: of those that were written later; nil if that is not known.
+        private static func warn(ofChanged keys: [[UInt8]]?) {
+            guard let keys else {
+                StandardStreams.warn("a key that was written since may be another person's now; use the archive")
+                return
+            }
+            guard !keys.isEmpty else { return }
+            let count = HumanText.grouped(keys.count)
+            StandardStreams.warn("records that were written later, and may be about somebody else now: \(count)")
+            let first = keys.prefix(10).map { String(decoding: $0, as: UTF8.self) }.joined(separator: ", ")
+            StandardStreams.note("if so, remove their lines from the file; the first keys to check: \(first)")
         }
 
         private func writeDefinition(of records: BackupRecords, to path: String) throws {

@@ -166,7 +166,7 @@ struct ImportCommand: AsyncParsableCommand {
         }
         do throws(KhoError) {
             return try await FieldFilling.scan(
-                fields, of: dataset.id, by: client, timeout: transfer.timeout.duration, for: input.records)
+                fields, of: dataset, by: client, timeout: transfer.timeout.duration, for: input.records)
         } catch { throw CommandError(error) }
     }
 

@@ -4,7 +4,7 @@ import Testing
 
 @testable import Undo
 
-@Suite struct LaterDeletionsTests {
+@Suite struct LaterWritesTests {
     @Test func aKeyThatWasDeletedAndUsedAgainIsFound() throws {
         let archive = try TestArchive()
         defer { withExtendedLifetime(archive) {} }
@@ -14,7 +14,8 @@ import Testing
         try archive.put("reused", nil)
         for key in ["corrected", "reused"] { try archive.put(key, "new") }
         try archive.flush()
-        let keys = try LaterDeletions.keys(of: archive.live().description.id, after: moment, in: archive.archived())
-        #expect(keys.map { String(decoding: $0, as: UTF8.self) } == ["reused"])
+        let later = try LaterWrites(to: archive.live().description.id, after: moment, in: archive.archived())
+        #expect(later.deleted.map { String(decoding: $0, as: UTF8.self) } == ["reused"])
+        #expect(later.changed.map { String(decoding: $0, as: UTF8.self) }.sorted() == ["corrected", "reused"])
     }
 }
