@@ -54,7 +54,7 @@ import Wire
         await world.stop()
     }
 
-    /// The entries decide the count, but the record is found by reading the dataset, long after the time is over.
+    /// The entries decide the count and give the key. A count by records would end with a token: the time is over.
     @Test func aCountByEntriesHasNoTokenBecauseItsTotalIs1() async throws {
         let world = try await World.indexed([["district", "owner"]], houses: 9) {
             ($0.examinedMax, $0.stepMilliseconds) = (1, -1)

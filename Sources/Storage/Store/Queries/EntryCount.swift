@@ -16,6 +16,8 @@ package struct EntryCount {
     /// For some columns, the ranges of bytes that pass the filter, ascending.
     private let tests: [(column: Int, ranges: [EntryRange])]
     private let groupColumn: Int?
+    /// The key of the first entry that has passed the filter.
+    private var firstKey: [UInt8]?
 
     fileprivate init(
         _ path: IndexPath, _ filter: [ValueSet], _ search: QueryPlan, _ tally: Tally, at position: LogIndex
@@ -56,6 +58,7 @@ package struct EntryCount {
         var (head, run, passes) = ([UInt8](), UInt64(0), false)
         // Runs of one group mostly follow each other.
         var (last, group, hasSpace) = ([UInt8](), Int?.none, true)
+        var firstKey = firstKey
         let recordsMax = search.effort.records + max(1, examinedMax / QueryPlan.recordCost)
         func beginRun(_ entry: RawSpan) throws(StoreError) -> Bool {
             if passes { tally.add(run, to: group) }
@@ -75,6 +78,7 @@ package struct EntryCount {
                 }
             }
             passes = hasSpace
+            if firstKey == nil { firstKey = entry.extracting(parts.key).withUnsafeBytes { [UInt8]($0) } }
             return hasSpace && search.effort.records < recordsMax
         }
         var pause = PauseCheck(view)
@@ -89,7 +93,15 @@ package struct EntryCount {
         if passes { tally.add(run, to: group) }
         search.effort.entries += entries
         (self.walk, self.search, self.tally) = (walk, search, tally)
+        self.firstKey = firstKey
         return !hasSpace ? .tooManyGroups : walk.isAtEnd ? .complete : .more
+    }
+
+    /// Reads the first record that was counted, if there is one.
+    package mutating func visitFirst(in view: borrowing ReadView, _ body: ReadView.Found) throws(StoreError) {
+        invariant(fits(view), "a count of entries has changed its snapshot")
+        guard let key = firstKey else { return }
+        _ = try view.visit(key.span.bytes, &search, body)
     }
 
     /// The position of an entry's group. The entry has the value, but for a long text, which only its record has whole.
