@@ -130,6 +130,12 @@ import Testing
         #expect(try content() != before)
         try kho("dataset undo people --since \(first) --context owner --change-at-most 2")
         #expect(try content() == before)
+
+        let acts: [Document] = try json("audit --by my-agency/owner")["acts"]?.array ?? []
+        let undone: [Int64?] = acts.filter { $0["command"] == "dataset undo" }.map {
+            $0["terms"]?.array?.first?["records"]?.int
+        }
+        #expect(undone == [109, 2])
     }
 
     @Test func aDeletedFieldComesBackAndLaterWritesStay() throws {

@@ -4,11 +4,13 @@ import Core
 /// `StewardshipRequest`. The table is repeated in docs/reference/protocol.md, and a test compares the two.
 package enum StewardMethod: RawRepresentable, CaseIterable, Hashable, Sendable {
     case catalogue, agreements, due, usage, annex, sharing, published, erasure, agency, preview
+    /// Announces an undo, whose writes are ordinary ones, to the audit file.
+    case undo
     case change(StewardVerb)
 
-    /// The reading methods, then the verbs.
+    /// The methods that change nothing, then the verbs.
     package static let allCases: [StewardMethod] =
-        [.catalogue, .agreements, .due, .usage, .annex, .sharing, .published, .erasure, .agency, .preview]
+        [.catalogue, .agreements, .due, .usage, .annex, .sharing, .published, .erasure, .agency, .preview, .undo]
         + StewardVerb.allCases.map(change)
 
     /// The method of this name; nil for an unknown one.
@@ -30,6 +32,7 @@ package enum StewardMethod: RawRepresentable, CaseIterable, Hashable, Sendable {
         case .erasure: "erasure"
         case .agency: "agency"
         case .preview: "preview"
+        case .undo: "dataset.undo"
         case .change(let verb): verb.rawValue
         }
     }
@@ -38,9 +41,15 @@ package enum StewardMethod: RawRepresentable, CaseIterable, Hashable, Sendable {
     /// may have decided otherwise since.
     package var changes: Bool { if case .change = self { true } else { false } }
 
+    /// Whether it gets an audit line even if it is not denied.
+    package var isAudited: Bool { changes || self == .undo }
+
     /// What an audit line says a change is about, as `agreement thue-ho`. A refused proposal has no code, and names its
     /// dataset. Empty for a reading method.
     package func target(of request: Document, answer: Document) -> String {
+        if self == .undo, let code = request["dataset"]?.string {
+            return "dataset " + code.shortened(toBytes: Limits.nameBytes)
+        }
         guard case .change(let verb) = self else { return "" }
         var (kind, code) = (verb.subject.rawValue, answer["code"] ?? request["code"])
         if verb == .propose, answer["code"] == nil { (kind, code) = ("dataset", request["dataset"]) }

@@ -44,7 +44,7 @@ enum StewardQueries {
         case .annex: return try annex(try request(body), for: asker, bytesMax: bytesMax, view).document
         case .sharing: return try sharing(try request(body), for: asker, view).document
         case .published: return try published(view).document
-        case .agency, .preview, .erasure, .change: throw .refused(WireError(.unsupported))
+        case .agency, .preview, .erasure, .undo, .change: throw .refused(WireError(.unsupported))
         }
     }
 

@@ -1,3 +1,4 @@
+import AdminWire
 import Catalogue
 import Core
 import Dispatch
@@ -36,6 +37,15 @@ package final class StewardService: Sendable {
         terms: inout [Document]
     ) async -> Result<Document, StewardError> {
         if method == .erasure { return await erasureTerms(body, for: caller) }
+        if method == .undo {
+            let noticed: Result<Document, StewardError> = await withSnapshot(on: changing, for: caller) {
+                _, view throws(StewardError) in
+                let notice: UndoNotice = try StewardQueries.request(body)
+                return try notice.terms(by: caller.principal, view)
+            }
+            if case .success(let stated) = noticed { terms = [stated] }
+            return noticed
+        }
         guard case .change(let verb) = method else {
             return await withSnapshot(on: reading, for: caller) { asker, view throws(StewardError) in
                 try StewardQueries.answer(method, body, from: caller, as: asker, bytesMax: bytesMax, view)

@@ -1,3 +1,4 @@
+import AdminWire
 import Archive
 import ClusterAdmin
 import Console
@@ -7,6 +8,7 @@ import Localization
 import Records
 import Recovery
 import Replay
+import Wire
 
 /// What `kho dataset undo` says before and after it writes.
 package struct UndoReport {
@@ -63,6 +65,22 @@ package struct UndoReport {
                 """)
         }
         for (list, codes) in plan.missingCodes.sorted(by: { $0.key < $1.key }) { announce(codes, of: list) }
+    }
+
+    /// Has a node write the undo into its audit file. A node that cannot do so does not prevent the undo.
+    package func audit(by client: KhoClient) async {
+        var notice = UndoNotice()
+        notice.dataset = plan.dataset.code
+        notice.since = Int64(clamping: first.index.rawValue)
+        notice.until = Int64(clamping: last.index.rawValue)
+        notice.records = Int64(plan.changes)
+        do throws(KhoError) { _ = try await client.steward(.undo, notice.document) } catch {
+            if case .node(let refusal) = error, refusal.code == .unsupported {
+                StandardStreams.warn("the audit file will lack this undo, since the node runs an older release")
+            } else {
+                StandardStreams.warn("the audit file may lack this undo: \(CommandError(error).message)")
+            }
+        }
     }
 
     /// For a period that was chosen as one run: its principal may have written by other connections meanwhile.

@@ -8,6 +8,7 @@ extension StewardMethod {
         case .annex, .sharing: "only an administrator may ask for this report"
         case .agreements, .due, .usage, .agency, .preview: "only a steward may ask this, and only about its own agency"
         case .erasure: WireError.onlyOwnerErases.detail
+        case .undo: "only a system of the dataset's owner may undo its writes"
         case .change(.propose):
             "no such dataset is listed, or you are not a steward of the agency that is to get the access"
         case .change(.withdraw): "there is no such proposal, or you are not a steward of the agency that it is for"

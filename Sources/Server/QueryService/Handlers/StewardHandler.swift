@@ -95,16 +95,18 @@ struct StewardHandler: Sendable {
         var answer = Document.null
         switch result {
         case .success(let body):
-            guard call.method.changes else { return result }
+            guard call.method.isAudited else { return result }
             answer = body
         case .failure(.refused(let error)):
-            guard call.method.changes || [.denied, .unauthenticated].contains(error.errorClass) else { return result }
+            guard call.method.isAudited || [.denied, .unauthenticated].contains(error.errorClass) else { return result }
             line.error = error.number
         case .failure(.store): return result
         }
         (line.target, line.index) = (call.method.target(of: call.body, answer: answer), answer["index"]?.int)
         // A refusal stays one. A change stands, but nobody could prove it after a power cut.
-        guard await !auditDurably(.stewardship(line)), line.index != nil else { return result }
+        guard await !auditDurably(.stewardship(line)) else { return result }
+        if call.method == .undo, line.error == nil { return .failure(.refused(WireError(.internal))) }
+        guard line.index != nil else { return result }
         let detail = "the change was made, but its line in the audit file is not on the disk"
         return .failure(.refused(WireError(.internal, detail: detail)))
     }

@@ -83,6 +83,8 @@ struct DatasetUndo: AsyncParsableCommand {
         if !dryRun, plan.changes > 0 { try confirm(plan.changes) }
         let list: OutputFile? = try rejects.map { try OutputFile($0, isPrivate: true) }
         if let rejects { scratch.remove(onInterruption: OutputFile.part(of: rejects)) }
+        // Before the first write, so that an interrupted undo is listed too.
+        if !dryRun, plan.changes > 0 { await report.audit(by: client) }
         let outcome: UndoOutcome? = dryRun ? nil : try await send(plan, by: client, report, scratch)
         let left: [UndoReject] = outcome?.rejects ?? plan.rejects
         report.tell(left, file: rejects)
