@@ -573,6 +573,7 @@ _HELLO, _BIND, _PING, _CANCEL, _OPEN_SESSION, _DESCRIBE = 0x01, 0x02, 0x03, 0x04
 _GET, _MULTIGET, _SCAN, _SCAN_CREDIT, _COUNT = 0x10, 0x11, 0x12, 0x13, 0x14
 _PUT, _UPDATE, _DELETE, _BATCH = 0x20, 0x21, 0x22, 0x23
 _WATCH, _CHANGES = 0x30, 0xB0
+_STEWARD, _STEWARD_REPLY = 0x41, 0xC1
 _WELCOME, _BOUND, _PONG, _SESSION, _DESCRIPTION = 0x81, 0x82, 0x83, 0x85, 0x86
 _RECORD, _RECORDS, _SCAN_BATCH, _COUNTED, _WRITTEN, _GOAWAY, _ERROR = 0x90, 0x91, 0x92, 0x94, 0xA0, 0xE0, 0xFF
 _ANSWERS: Final = frozenset(
@@ -589,6 +590,7 @@ _ANSWERS: Final = frozenset(
         _WRITTEN,
         _CHANGES,
         0xC0,
+        _STEWARD_REPLY,
         _GOAWAY,
         _ERROR,
     )
@@ -729,6 +731,42 @@ def _texts(texts: Iterable[str], what: str) -> list[str]:
 
 def _bytes16(data: bytes) -> bytes:
     return len(data).to_bytes(2, "big") + data
+
+
+def _document(data: bytes, at: int = 0, depth: int = 16) -> tuple[Any, int]:
+    """The document at this offset, and the offset after it."""
+    tag, at = data[at], at + 1
+    if tag <= 2:
+        return (None, False, True)[tag], at
+    if tag <= 4:
+        return struct.unpack_from(">q" if tag == 3 else ">d", data, at)[0], at + 8
+    count, at = struct.unpack_from(">I", data, at)[0], at + 4
+    if tag > 7 or not depth or count > len(data) - at:
+        raise ValueError("not a document")
+    if tag == 5:
+        return data[at : at + count].decode(), at + count
+    members: dict[str | int, Any] = {}
+    for index in range(count):
+        name: str | int = index
+        if tag == 7:
+            end = at + 2 + struct.unpack_from(">H", data, at)[0]
+            name, at = data[at + 2 : end].decode(), end
+        members[name], at = _document(data, at, depth - 1)
+    return members if tag == 7 else list(members.values()), at
+
+
+def _is_archived(index: int, answer: bytes) -> bool:
+    """Whether no archive lacks the entry, by the answer of the steward method `erasure`."""
+    try:
+        terms = _document(answer)[0]
+        # A silent member may have an archive. With the alarm, the stored index may be of another history.
+        return not terms["silent"] and all(
+            not member.get("cannotArchive") and member.get("archivedIndex", 0) >= index
+            for member in terms["members"]
+            if "archiveDays" in member
+        )
+    except (LookupError, ValueError, TypeError, AttributeError, struct.error):
+        raise KhoError("a node answered with a malformed document", _BAD_BODY) from None
 
 
 def _key(key: str) -> bytes:
@@ -2310,8 +2348,23 @@ class Caller:
         """Removes the record so that no restoration from the archive and no undo brings it back.
 
         It needs the dataset's owner and level 4; otherwise nothing is deleted. None there is no error:
-        `condition="present"` notices a wrong key."""
+        `condition="present"` notices a wrong key. The archive has the erasure once `await_archive` returns true."""
         return self._write(_DELETE, [Erase(dataset, key, condition)], deadline)
+
+    def await_archive(self, dataset: str, index: int, *, timeout: float = 30) -> bool:
+        """Waits until every node that archives has stored the erasure of this log index, and all earlier ones.
+
+        False if `timeout` seconds pass first, as while a member is silent or has the alarm ARCHIVE. A restoration may
+        then bring the record back. It is refused where an erasure would be."""
+        code = dataset.encode()
+        named = _bytes16(b"dataset") + struct.pack(">BI", 5, len(code)) + code
+        body = _bytes16(b"") + _bytes16(b"erasure") + struct.pack(">BI", 7, 2) + named + _bytes16(b"members") + b"\2"
+        until = time.monotonic() + timeout
+        while not _is_archived(index, self._ask(_STEWARD, body, _STEWARD_REPLY, self._attempt(None))):
+            if time.monotonic() >= until:
+                return False
+            time.sleep(0.2)
+        return True
 
     def batch(self, operations: Iterable[Put | Update | Delete], *, deadline: float | None = None) -> int:
         """Carries out up to 4,096 operations, all or none of them; no record twice."""
@@ -2503,6 +2556,7 @@ class DatasetCalls:
         self.update = functools.partial(caller.update, code)
         self.delete = functools.partial(caller.delete, code)
         self.erase = functools.partial(caller.erase, code)
+        self.await_archive = functools.partial(caller.await_archive, code)
 
 
 _SCAN_CREDIT_FIRST: Final = 2

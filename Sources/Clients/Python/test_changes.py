@@ -31,7 +31,7 @@ class Scripted(AtANode):
         if opcode == kho._PUT:
             # Sequence number, first field, and the policy index that it was described at.
             self.writes.append(struct.unpack_from(">Q13xH", body, 17) + struct.unpack(">Q", body[-8:]))
-        if opcode in (kho._PUT, kho._SCAN, kho._COUNT) and self.script:
+        if opcode in (kho._PUT, kho._SCAN, kho._COUNT, kho._STEWARD) and self.script:
             kind, answer = self.script.pop(0)(body)
         elif opcode in (kho._PUT, kho._BATCH):
             kind, answer = kho._WRITTEN, self.info() + struct.pack(">Q", 99)

@@ -59,6 +59,30 @@ class Indexes(Scripted):
         self.assertRaisesRegex(kho.KhoError, "KHO-1010 .*cannot erase", self.client.batch, [kho.Erase("d", "k")])
         self.assertEqual(self.script, [lose])
 
+    def test_an_erasure_is_archived_when_every_archive_has_it(self):
+        def encoded(value):
+            if isinstance(value, dict):
+                return struct.pack(">BI", 7, len(value)) + b"".join(text(k) + encoded(v) for k, v in value.items())
+            if isinstance(value, list):
+                return struct.pack(">BI", 6, len(value)) + b"".join(map(encoded, value))
+            if isinstance(value, str):
+                return struct.pack(">BI", 5, len(value)) + value.encode()
+            return b"\2" if value is True else struct.pack(">Bq", 3, value)
+
+        def terms(*silent, **member):
+            answer = {"members": [{"name": "q1"}, {"archiveDays": 30, **member}], "silent": list(silent)}
+            return lambda body: bodies.append(body) or (kho._STEWARD_REPLY, encoded(answer))
+
+        bodies = []
+        lacking = [terms(), terms("n2", archivedIndex=9), terms(archivedIndex=9, cannotArchive=True)]
+        for answer in lacking:
+            self.script = [answer]
+            self.assertFalse(self.client.await_archive("d", 9, timeout=0))
+        self.script = [terms(archivedIndex=8), terms(archivedIndex=9), lambda _: (kho._STEWARD_REPLY, b"\7")]
+        self.assertTrue(self.client.dataset("d").await_archive(9))
+        self.assertEqual(bodies[0][4:], text("") + text("erasure") + encoded({"dataset": "d", "members": True}))
+        self.assertRaisesRegex(kho.KhoError, "malformed", self.client.await_archive, "d", 9)
+
     def test_a_duplicate_names_its_field_and_is_final_after_a_lost_attempt(self):
         duplicate = struct.pack(">HBBIHHBI", 3010, 6, 0, 0, 0, 2, 0, 0xFFFFFFFF) + bytes(8)
         self.script = [lose, lambda _: (kho._ERROR, duplicate)]

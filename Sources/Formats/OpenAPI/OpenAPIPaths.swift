@@ -198,8 +198,16 @@ extension OpenAPIDocument {
                     "patchRecord", "Set the given fields (RFC 7396)", [match], done,
                     body: ["application/merge-patch+json": ["schema": Self.reference("Change")]])),
             .init(
-                "delete", Self.operation("deleteRecord", "Delete the record, if there is one", [match, erase], done)),
+                "delete",
+                Self.operation(
+                    "deleteRecord", "Delete the record, if there is one", [match, erase, Self.archiveWait], done)),
         ]
+    }
+
+    static var archiveWait: Document {
+        parameter(
+            "wait", "Seconds that an erasure waits for the archive; the header Kho-Archive says confirmed if it has it",
+            ["type": "integer", "minimum": 0, "maximum": .int(Int64(Limits.webWaitSeconds))])
     }
 
     // MARK: Parts

@@ -78,7 +78,7 @@ extension OpenAPIService {
             "properties": ["version": ["type": "integer", "format": "int64"]],
         ]
         let operation = OpenAPIDocument.operation(
-            "writeBatch", "Write records of any datasets, all or none", [],
+            "writeBatch", "Write records of any datasets, all or none", [OpenAPIDocument.archiveWait],
             OpenAPIDocument.answer("The new version of the records", "application/json", version),
             body: ["application/json": ["schema": OpenAPIDocument.reference("Batch")]])
         return .init("/batch", ["post": operation])

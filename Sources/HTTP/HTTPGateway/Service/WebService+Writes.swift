@@ -37,8 +37,9 @@ extension WebService {
         _ attempts: WriteAttempts
     ) async throws(Problem) -> WebResponse {
         let key = try RecordKey.read(key, "the key")
-        let erase: String = try request.parameters(method == .DELETE ? ["erase"] : [])["erase"] ?? "false"
+        let erase: String = try request.parameters(method == .DELETE ? ["erase", "wait"] : [])["erase"] ?? "false"
         guard let isErasure = Bool(erase) else { throw .invalid("erase must be true or false") }
+        guard let wait = ChangesQuery.waitMilliseconds(of: request) else { throw .wrongWait }
         var options = WriteOptions(context: try request.context())
         // Names of fields mean what they mean now.
         let view = try await caller.freshView(code)
@@ -63,9 +64,9 @@ extension WebService {
         // Last, because a request that is wrong in itself is not answered with 412 (RFC 9110, 13.2.1).
         operation.condition = try WriteCondition(request)
         (options.describedAt, options.deadline) = (view.policy, attempts.timeLeft)
-        let version: RecordVersion
+        let index: LogIndex
         do throws(KhoError) {
-            version = RecordVersion(try await caller.client.send([operation], options).value)
+            index = try await caller.client.send([operation], options).value
         } catch {
             var problem = caller.problem(error, view)
             problem.operation = nil
@@ -73,14 +74,29 @@ extension WebService {
             throw problem
         }
         var response = WebResponse(status: .noContent)
-        if operation.kind != .delete { response.headers.add(name: "ETag", value: version.tag) }
+        if operation.kind != .delete { response.headers.add(name: "ETag", value: RecordVersion(index).tag) }
+        if isErasure { await tellArchive(of: index, in: code, wait: wait, by: caller, to: &response) }
         return response
+    }
+
+    /// Says whether the archives have stored an erasure. It has taken effect, so no failure is an error.
+    ///
+    /// - Parameter wait: in milliseconds; with 0, no node is asked.
+    private func tellArchive(
+        of index: LogIndex, in dataset: String, wait: Int, by caller: Caller, to response: inout WebResponse
+    ) async {
+        var isStored: Bool?
+        if wait > 0 {
+            isStored = try? await caller.client.awaitArchive(of: index, in: dataset, timeout: .milliseconds(wait))
+        }
+        response.headers.add(name: "Kho-Archive", value: isStored == true ? "confirmed" : "unconfirmed")
     }
 
     private func batch(
         _ request: WebRequest, _ caller: Caller, _ attempts: WriteAttempts
     ) async throws(Problem) -> WebResponse {
-        _ = try request.parameters([])
+        _ = try request.parameters(["wait"])
+        guard let wait = ChangesQuery.waitMilliseconds(of: request) else { throw .wrongWait }
         let context = try request.context()
         let body = try JSONBody(request, known: ["operations"])
         guard let given = body["operations"]?.array, (1...Limits.batchOperations).contains(given.count) else {
@@ -90,9 +106,11 @@ extension WebService {
         var operations: [WriteOperation] = []
         operations.reserveCapacity(given.count)
         var indexes: [[UInt8]: Int] = [:]
+        var erasedIn: String?
         for (index, document) in given.enumerated() {
             do throws(Problem) {
                 let step = try BatchStep(document)
+                if step.isErasure { erasedIn = step.dataset }
                 if views[step.dataset] == nil { views[step.dataset] = try await caller.freshView(step.dataset) }
                 guard let view = views[step.dataset] else { throw .noDataset }
                 if let first = indexes.updateValue(index, forKey: Array("\(step.dataset)/\(step.key)".utf8)) {
@@ -118,11 +136,13 @@ extension WebService {
             RecordKey.explain(&problem, key: operations[index].key)
             throw problem
         }
-        return try WebResponse.json { json in
+        var response = try WebResponse.json { json in
             json.begin()
             json.member("version", Int(clamping: version.rawValue))
             json.end()
         }
+        if let erasedIn { await tellArchive(of: version, in: erasedIn, wait: wait, by: caller, to: &response) }
+        return response
     }
 }
 

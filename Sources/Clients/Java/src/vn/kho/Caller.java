@@ -229,6 +229,20 @@ public class Caller {
         return write(Write.erase(dataset, key));
     }
 
+    /**
+     * Waits up to 30 s until every node that archives has stored the erasure of this log index, and all earlier ones.
+     * Returns false otherwise, as while a member is silent or has the alarm ARCHIVE. A restoration may then bring the
+     * record back. It is refused where an erasure would be.
+     */
+    public boolean awaitArchive(String dataset, long index) {
+        return awaitArchive(dataset, index, Duration.ofSeconds(30));
+    }
+
+    /** As {@link #awaitArchive(String, long)}, for this time. */
+    public boolean awaitArchive(String dataset, long index, Duration timeout) {
+        return ArchiveWait.finish(this, dataset, index, timeout);
+    }
+
     /** Makes 1 to 4,096 changes, all or none, of as many records. Returns their log index. */
     public long write(Write... writes) {
         return write(List.of(writes));

@@ -541,6 +541,26 @@ public final class ClientTest {
         check(node.count("DELETE") == 0, node.received.toString());
     }
 
+    @Case
+    void anErasureIsArchivedWhenEveryArchiveHasIt() throws Exception {
+        ScriptedNode node = node("node");
+        // The archive gains an entry with each question. The fourth answer has the alarm, the fifth a silent member.
+        node.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.STEWARD.number) return false;
+            long asked = node.count("STEWARD");
+            Output terms = new Output(128).u8(7).u32(2).string16("members").u8(6).u32(2).u8(7).u32(0).u8(7).u32(3)
+                    .string16("archiveDays").u8(3).u64(30).string16("archivedIndex").u8(3).u64(asked)
+                    .string16("cannotArchive").u8(asked == 4 ? 2 : 1).string16("silent").u8(6);
+            peer.send(Opcode.STEWARD_REPLY, frame.stream, asked == 5 ? terms.u32(1).u8(5).u32(0) : terms.u32(0));
+            return true;
+        };
+        Kho kho = client(node);
+        check(!kho.awaitArchive("d", 3, Duration.ZERO), "behind");
+        check(kho.awaitArchive("d", 3) && node.count("STEWARD") == 3, "stored");
+        check(!kho.awaitArchive("d", 3, Duration.ZERO), "alarm");
+        check(!kho.awaitArchive("d", 3, Duration.ZERO), "silent");
+    }
+
     private static final Map<String, String> FIELDS = Map.of("name", "a");
 
     /** Loses the connection at the first write. */
