@@ -98,6 +98,19 @@ import Testing
         #expect(line(old.accountable).hasPrefix("NO: reads of personal data are not logged"))
     }
 
+    @Test func theLongestTermDecidesWhenErasedRecordsLeave() {
+        func lastDay(_ terms: Int64...) -> String? {
+            let members = terms.map { (days: Int64) -> ErasureHealth.Member in
+                var rewrite = RewriteStatus()
+                rewrite.days = days
+                return ErasureHealth.Member(name: "n\(days)", rewrite: rewrite)
+            }
+            return ErasureHealth(members: members, now: 0).lastDay?.text
+        }
+        #expect(lastDay(7, 3) == "1970-01-08")
+        #expect(lastDay(7, 0) == nil)
+    }
+
     @Test func checksThatPassAreFolded() {
         let status = look()
         func text(showsAll: Bool, _ language: Language = .english) -> String {

@@ -3,6 +3,7 @@ import Console
 import Core
 import KhoClient
 import Localization
+import Records
 
 /// What `kho cluster health` shows on a terminal: three answers, then the checks that need attention.
 extension ClusterStatus {
@@ -78,8 +79,9 @@ extension ClusterStatus {
         if let warning = rows.first(where: \.warns)?.finding ?? archiveHealth.accountability.first {
             return Summary(.warn, [warning])
         }
-        let erased: String = erasure?.finding ?? ""
-        return Summary(.yes, ["reads of personal data are logged", erased].filter { !$0.isEmpty })
+        var reasons = ["reads of personal data are logged"]
+        if let day = erasureHealth.lastDay { reasons.append("erased records stay on the nodes until \(day.text)") }
+        return Summary(.yes, reasons)
     }
 
     /// The three answers and the table of these checks. Unless `showsAll` is set, those that pass are only counted.

@@ -33,6 +33,13 @@ struct ErasureHealth {
             finding: (notes + warnings).joined(separator: "; "))
     }
 
+    /// By when a record that is erased now has left every member's state and log, as the answer to its person says.
+    /// Nil if a member is unknown or behind.
+    var lastDay: CalendarDate? {
+        guard check?.warns == false, let days = members.compactMap(\.rewrite?.days).max() else { return nil }
+        return CalendarDate(day: Int32(clamping: Int64(LocalDay(at: now).rawValue) + days))
+    }
+
     private var summary: [String] {
         let all: [RewriteStatus] = members.compactMap(\.rewrite)
         guard all.count == members.count, all.allSatisfy({ $0.lostFolder == nil }) else { return [] }
@@ -83,10 +90,11 @@ extension RewriteStatus {
 }
 
 extension ClusterStatus {
-    var erasure: Check? {
+    var erasure: Check? { erasureHealth.check }
+
+    var erasureHealth: ErasureHealth {
         ErasureHealth(
             members: nodes.map { .init(name: $0.name, answers: $0.replica != nil, rewrite: $0.replica?.rewrite) },
-            now: WallClock.now()
-        ).check
+            now: WallClock.now())
     }
 }
