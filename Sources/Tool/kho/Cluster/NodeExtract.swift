@@ -30,7 +30,8 @@ extension NodeCommand {
         @Option(help: ArgumentHelp("Dataset code.", valueName: "code"))
         var dataset: String
         @OptionGroup var moment: MomentOptions
-        @Option(help: ArgumentHelp("Write only these fields, comma-separated.", valueName: "names"))
+        @Option(
+            help: ArgumentHelp("Write only these comma-separated fields, and the person's number.", valueName: "names"))
         var fields: String?
         @Option(
             name: .customLong("to"), help: ArgumentHelp("File to write (default: standard output).", valueName: "file"),
