@@ -1,9 +1,11 @@
+import Admission
 import ClusterAdmin
 import Console
 import Core
 import Cryptography
 import Glibc
 import Harness
+import NodeFiles
 import Testing
 
 @testable import Authority
@@ -54,6 +56,10 @@ import Testing
         try user.expect(user.run("delete", "example", "0001", "--yes", "--context", "owner-2"))
         #expect(try count("owner") == "3")
         #expect(try count("owner-2") == "2")
+        // The copy knows its predecessor, and has no fence to stop it with.
+        let ledger = try FenceLedger.open(in: other.path + "/n1/data")
+        #expect(ledger.predecessors.count == 1)
+        #expect(ledger.fences.isEmpty)
     }
 
     @Test func anOriginalThatHasMovedIsFoundByItsAddress() throws {

@@ -48,6 +48,8 @@ package struct PeerStanding: Equatable, Sendable {
     /// The mark of the address at which the sender has dialled the receiver; 0 from who was called. So a node learns that
     /// it is reached where it says.
     package var dialled: UInt32 = 0
+    /// Whether the node obeys a fence. It is told only beside `advertised`.
+    package var isFenced: Bool = false
 
     package static let none = PeerStanding(membershipIndex: LogIndex(0), address: "")
 

@@ -24,9 +24,19 @@ package protocol PeerDelegate: AnyObject, Sendable {
     func refusal(of hello: PeerIdentity) -> PeerRefusal
     /// What the log calls a node.
     func name(of node: NodeID) -> String
+    /// A node of another cluster with this one's name has called, and is refused. Returns the fence to show it, of at
+    /// most `Fence.bytesMax` bytes.
+    func fence(for caller: PeerIdentity, standing: PeerStanding, certificate: TLSPeer) -> [UInt8]?
+    /// A node that this one has dialled is of another cluster, and has shown these bytes. Nothing is checked yet.
+    func wasShown(fence: [UInt8])
+    /// An attempt to open the consensus lane has failed. Comes after the `wasShown` of that attempt.
+    func missed(_ node: NodeID)
 }
 
 extension PeerDelegate {
     package func refusal(of hello: PeerIdentity) -> PeerRefusal { .notAdmitted }
     package func name(of node: NodeID) -> String { node.numbered }
+    package func fence(for caller: PeerIdentity, standing: PeerStanding, certificate: TLSPeer) -> [UInt8]? { nil }
+    package func wasShown(fence: [UInt8]) {}
+    package func missed(_ node: NodeID) {}
 }

@@ -32,6 +32,10 @@ final class PeerHandler: ChannelInboundHandler {
     /// So long before the other side's certificate ends another connection is made, since the other side may have a new one by now.
     private static let renewalSeconds: Int64 = 5
 
+    /// The refusal that a fence follows, as a message. Older releases take the second byte for words that they cannot
+    /// print, and read no further.
+    private static let refusalWithFence: [UInt8] = [PeerRefusal.wrongCluster.rawValue, 1]
+
     private let shared: PeerShared
     private let side: Side
     private var phase = Phase.securing
@@ -43,6 +47,7 @@ final class PeerHandler: ChannelInboundHandler {
     /// Before the handshake: whoever has completed it lived after this.
     private let begun = MonotonicTime.now()
     private var isDraining = false
+    private var awaitsFence = false
     /// Whether the link counts on this connection. It does not on one that never stood, or came second: a name with several
     /// addresses may be dialled at several at once.
     private var isLinked = false
@@ -134,6 +139,8 @@ final class PeerHandler: ChannelInboundHandler {
 
     private var isEnded: Bool { if case .ended = phase { true } else { false } }
 
+    private var isCaller: Bool { if case .dialled = side { true } else { false } }
+
     private func begin(_ context: ChannelHandlerContext) {
         guard timer == nil, !isEnded else { return }
         let handler = NIOLoopBound(self, eventLoop: context.eventLoop)
@@ -154,6 +161,12 @@ final class PeerHandler: ChannelInboundHandler {
     private func take(_ kind: PeerFrameKind, _ body: [UInt8]) {
         switch (phase, kind) {
         case let (.greeting(peer), .hello): welcome(peer, body)
+        case (.greeting, .refusal) where body == Self.refusalWithFence && isCaller:
+            awaitsFence = true
+            decoder.bytesMax = Fence.bytesMax
+        case (.greeting, .message) where awaitsFence:
+            shared.delegate.wasShown(fence: body)
+            refuse(.byPeer, PeerRefusal.wrongCluster.description, tell: false)
         case (.greeting, .refusal):
             let reason = body.first.flatMap { PeerRefusal(rawValue: $0) }
             // Printable ASCII only, since it is written to the log.
@@ -173,7 +186,12 @@ final class PeerHandler: ChannelInboundHandler {
         var dialled: (node: NodeID, lane: PeerLane)?
         if case let .dialled(link) = side { dialled = (link.node, link.lane) }
         if let fault = hello.fault(seenBy: shared.identity, dialled: dialled?.node, lane: dialled?.lane) {
-            return refuse(fault, peer.name.system)
+            guard fault == .wrongCluster, !isCaller,
+                let fence = shared.delegate.fence(for: hello.sender, standing: hello.standing, certificate: peer)
+            else { return refuse(fault, peer.name.system) }
+            write(.refusal, Self.refusalWithFence)
+            write(.message, fence)
+            return refuse(fault, peer.name.system, tell: false)
         }
         if case let .refuse(reason) = shared.delegate.admits(hello.sender, standing: hello.standing, certificate: peer, begun: begun) {
             return refuse(shared.delegate.refusal(of: hello.sender), reason, words: reason)

@@ -6,7 +6,7 @@ import Core
 /// Layout, big-endian: version u16, lane u8, cluster 16 bytes, node u32, incarnation u64, expected node u32; then the standing: index of
 /// the membership u64, address u16 + UTF-8; then the start: number u64, mark u64; then the newest level that the sender
 /// knows u16; then where the sender is reached: the addresses for peers, administrators and clients, each u8 + UTF-8, of which the last two
-/// begin with `:` if their host is that of the first; then the mark of the address that was dialled u32. That of 0.1.0 ends before the
+/// begin with `:` if their host is that of the first; then the mark of the address that was dialled u32; then the byte 1 if the sender is fenced. That of 0.1.0 ends before the
 /// level, and a later one may go on after the addresses. Who receives takes no more than `bytesMax`, so very
 /// long addresses are left out.
 struct PeerHello: Equatable, Sendable {
@@ -53,6 +53,7 @@ struct PeerHello: Equatable, Sendable {
             out.write(raw: text)
         }
         out.write(standing.dialled)
+        if standing.isFenced { out.write(UInt8(1)) }
         return out.bytes
     }
 
@@ -101,6 +102,7 @@ struct PeerHello: Equatable, Sendable {
             if !reader.isAtEnd {
                 hello.standing.advertised = try Self.places(&reader)
                 hello.standing.dialled = try reader.readUInt32()
+                if !reader.isAtEnd { hello.standing.isFenced = try reader.readUInt8() == 1 }
             }
             return hello
         }

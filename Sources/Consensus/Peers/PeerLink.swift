@@ -170,6 +170,7 @@ final class PeerLink: Sendable {
             return (state.isRetired, state.failures, isNews, state.isRenewing)
         }
         if (wasOpen || wasRenewing) && lane == .consensus { shared.delegate.disconnected(node) }
+        if !wasOpen, lane == .consensus { shared.delegate.missed(node) }
         guard !isRetired else { return }
         // A refusal needs an administrator; an absent node is the delegate's to report.
         let isRefused = if case .refused = ending { true } else { false }

@@ -19,6 +19,7 @@ package struct AdminCall<Request: AdminRequestBody, Answer: AdminValue>: Sendabl
     package static var nodeBackupPiece: AdminCall<BackupPieceRequest, BackupPiece> { .init(.nodeBackupPiece) }
     package static var nodeBackupEnd: AdminCall<BackupEndRequest, BackupEnd> { .init(.nodeBackupEnd) }
     package static var nodePosition: AdminCall<NoBody, NodePosition> { .init(.nodePosition) }
+    package static var nodeFence: AdminCall<FenceRequest, FenceAnswer> { .init(.nodeFence) }
 
     package static var clusterForm: AdminCall<FormRequest, NodeDescription> { .init(.clusterForm) }
     package static var clusterGenesis: AdminCall<NoBody, GenesisAnswer> { .init(.clusterGenesis) }

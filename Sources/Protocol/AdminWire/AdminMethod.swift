@@ -13,6 +13,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     case nodeBackupPiece = "node.backup.piece"
     case nodeBackupEnd = "node.backup.end"
     case nodePosition = "node.position"
+    case nodeFence = "node.fence"
     case clusterForm = "cluster.form"
     case clusterGenesis = "cluster.genesis"
     case clusterFigures = "cluster.figures"
@@ -60,7 +61,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
             .reads
         case .nodeBackupPiece, .accessExplain, .disclosureSearch:
             .discloses
-        case .clusterForm, .clusterRescan, .memberAdd, .nodeBackupEnd, .disclosureRecord, .nodeRewrite:
+        case .clusterForm, .clusterRescan, .memberAdd, .nodeBackupEnd, .disclosureRecord, .nodeRewrite, .nodeFence:
             .changesIdempotently
         case .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup, .clusterGenesis, .clusterConfigure, .clusterUpgrade,
             .memberPromote, .memberRemove, .memberReplace, .memberTransfer, .catalogueApply, .catalogueChange,
@@ -89,7 +90,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
             .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
             .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck,
             .stewardship, .nodeAudit, .nodeBackupEnd, .nodePosition, .disclosureSearch, .disclosureUsage,
-            .disclosureMarks, .disclosureRecord, .nodeRewrite,
+            .disclosureMarks, .disclosureRecord, .nodeRewrite, .nodeFence,
             .disclosureVerify, .disclosureMark, .indexList, .indexExplain, .indexAdvise, .datasetQuality:
             false
         }

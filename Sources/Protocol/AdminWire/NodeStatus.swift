@@ -110,6 +110,8 @@ extension NodeStatus {
         /// The numbers of the members that it refuses for good, because their data directories were copied or put back.
         /// Nil if there is none, and from older releases.
         package var copiedMembers: [Int64]?
+        /// Nil if there is nothing to say of fences, and from releases up to 0.5.0.
+        package var fences: FenceStatus?
 
         package init() {}
 
@@ -156,6 +158,7 @@ extension NodeStatus {
             coder.optional("encryption", &encryption)
             coder.optional("archive", &archive)
             coder.optional("rewrite", &rewrite)
+            coder.optional("fences", &fences)
         }
     }
 }

@@ -62,6 +62,7 @@ extension AdminService {
         case .nodeBackup: return try await incoming.serve(.nodeBackup, by: beginBackup)
         case .nodeBackupEnd: return try await incoming.serve(.nodeBackupEnd, by: endBackup)
         case .nodePosition: return try await incoming.serve(.nodePosition, by: position)
+        case .nodeFence: return try await incoming.serve(.nodeFence, by: fence)
         case .clusterFigures: return try await incoming.serve(.clusterFigures, by: digests)
         case .clusterRescan: return try await incoming.serve(.clusterRescan, by: rescan)
         case .clusterConfigure: return try await incoming.serve(.clusterConfigure, by: configure)

@@ -106,6 +106,7 @@ struct AdminService: Sendable {
 
     /// Waits until the state here is as new as this moment.
     func barrier(_ stack: any AdministeredStack) async throws(Failure) {
+        try expectUnfenced(stack)
         let replica = stack.replica
         let barrier = await withCheckedContinuation { continuation in replica.readBarrier { continuation.resume(returning: $0) } }
         guard barrier == .passed else {

@@ -22,6 +22,8 @@ package protocol AdministeredStack: Sendable {
     var disclosures: DisclosureLog { get }
     /// The periods for which the logs may be incomplete.
     var gaps: GapLedger { get }
+    /// The fences that the node obeys or shows.
+    var fences: FenceKeeper { get }
     /// The rescan of the stored records.
     var rescan: RescanJob { get }
     /// The backup in progress.

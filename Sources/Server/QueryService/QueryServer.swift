@@ -17,6 +17,11 @@ import Wire
 
 /// KHO/1 on a query node: listens, accepts clients with certificates, answers from the replica.
 package final class QueryServer: Sendable {
+    /// Why the port is closed.
+    package enum Closure: Sendable {
+        case maintenance, fence
+    }
+
     private let group: any EventLoopGroup
     private let settings: QuerySettings
     private let workers: [LoopWorker]
@@ -25,6 +30,8 @@ package final class QueryServer: Sendable {
     private let listener = Mutex<(any Channel)?>(nil)
     /// Where it listens, or did before it was drained.
     private let place = Mutex<(host: String, port: Int, identity: RenewableIdentity)?>(nil)
+    /// The port is open only while this is empty.
+    private let closures = Mutex<Set<Closure>>([])
     private let sweeps = Mutex<[RepeatedTask]>([])
 
     /// - Parameters:
@@ -66,8 +73,10 @@ package final class QueryServer: Sendable {
     /// Connections that are open now.
     package var connections: Int { limit.count }
 
-    /// Listens. The port, which is the system's choice if 0 was asked for.
+    /// Listens; after `drain`, only from `resume` on. The port, which is the system's choice if 0 was asked for.
     package func start(host: String, port: Int, identity: RenewableIdentity) async throws -> Int {
+        place.withLock { $0 = (host, port, identity) }
+        guard closures.withLock({ $0.isEmpty }) else { return port }
         let tls = try identity.context { identity throws(TransportError) in try TLSServerContext(identity, protocol: QueryProtocol.name) }
         let bootstrap = ServerBootstrap(group: group)
             .serverChannelOption(.backlog, value: 1_024)
@@ -87,18 +96,27 @@ package final class QueryServer: Sendable {
                 worker.eventLoop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { _ in worker.sweep() }
             }
         }
+        // It was drained while it began to listen.
+        if !closures.withLock({ $0.isEmpty }) { await close() }
         return own
     }
 
     /// Sends clients to other query nodes: listens no more until `resume`, and takes no new requests. What is under way is answered.
-    package func drain() async {
+    package func drain(because closure: Closure = .maintenance) async {
+        closures.withLock { $0.formUnion([closure]) }
+        await close()
+    }
+
+    private func close() async {
         let channel = listener.withLock { $0.take() }
         try? await channel?.close()
         for worker in workers { worker.eventLoop.execute { worker.connections.isDrained = true; worker.connections.drainAll(.goingAway) } }
     }
 
-    /// Takes clients again after `drain`. Throws if it cannot listen.
-    package func resume() async throws {
+    /// Takes clients again after `drain`, unless the port is closed for another reason too. Throws if it cannot listen.
+    package func resume(after closure: Closure = .maintenance) async throws {
+        closures.withLock { $0.subtract([closure]) }
+        guard closures.withLock({ $0.isEmpty }) else { return }
         for worker in workers { worker.eventLoop.execute { worker.connections.isDrained = false } }
         guard listener.withLock({ $0 == nil }), let place = place.withLock({ $0 }) else { return }
         _ = try await start(host: place.host, port: place.port, identity: place.identity)

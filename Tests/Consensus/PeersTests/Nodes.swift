@@ -25,6 +25,11 @@ final class Recorder: PeerDelegate {
         var disconnections: [NodeID: Int] = [:]
         var refuses: [NodeID: String] = [:]
         var lines: [String] = []
+        /// What it shows to callers of other clusters, and what it was shown.
+        var fence: [UInt8]?
+        var shown: [[UInt8]] = []
+        /// How many fences it had been shown at each failed attempt.
+        var shownAtMiss: [Int] = []
     }
     let heard = Mutex(Heard())
     /// Held by a test, it stops this node's event loops.
@@ -36,6 +41,15 @@ final class Recorder: PeerDelegate {
     }
     func connected(_ node: NodeID) { heard.withLock { $0.connections[node, default: 0] += 1 } }
     func disconnected(_ node: NodeID) { heard.withLock { $0.disconnections[node, default: 0] += 1 } }
+
+    func fence(for caller: PeerIdentity, standing: PeerStanding, certificate: TLSPeer) -> [UInt8]? { heard.withLock { $0.fence } }
+    func wasShown(fence: [UInt8]) { heard.withLock { $0.shown.append(fence) } }
+    func missed(_ node: NodeID) {
+        heard.withLock { heard in
+            let count = heard.shown.count
+            heard.shownAtMiss.append(count)
+        }
+    }
 
     /// The certificate of node 3 is that of `n3`; a test may refuse more.
     var standing: PeerStanding { PeerStanding(membershipIndex: LogIndex(7), address: "localhost:1") }

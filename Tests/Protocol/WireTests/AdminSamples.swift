@@ -52,6 +52,12 @@ struct AdminSamples {
             return .init(
                 .nodePosition, [.null],
                 ["name": "n1", "clusterID": "7c", "hasLeader": true, "damaged": false, "lastTerm": 2, "lastIndex": 9])
+        case .nodeFence:
+            let fence: Document = [
+                "verb": "unfence", "clusterID": "7c", "successor": "8d", "time": 5, "certificates": "PEM",
+                "signature": "ab",
+            ]
+            return .init(.nodeFence, [fence], ["name": "n1", "fenced": false])
         case .nodeBackupPiece:
             let piece: Document = ["piece": 2, "entries": 30]
             return .init(

@@ -128,6 +128,7 @@ extension World {
             if packet.receiverLife >= 0 { network.took(packet) }
             return queue.push(.deliver(packet), at: receiver.pausedUntil + dice.within(0...200_000))
         }
+        if fenceTakes(packet.bytes, at: receiver) { return }
         counts.delivered += 1
         trace.mix(UInt64(packet.from) << 16 | UInt64(packet.to) << 24 | 0xD)
         trace.mix(time)

@@ -57,6 +57,8 @@ final class SimulatedNode: @unchecked Sendable {
     var start = PeerStart(number: 0, mark: 0)
     /// The starts that it has met of others.
     var met = MetStarts()
+    /// The fences of each of its data directories, by incarnation.
+    var fenceLedgers: [UInt64: FenceLedger] = [:]
     /// A copy of the directory, made some time ago.
     var backup: Backup?
     /// It goes on from the copy, and has forgotten what came after it.

@@ -18,6 +18,8 @@ struct NodeMetrics {
     var isRefused = false
     /// Nil unless the node archives.
     var archive: ArchiveMetrics?
+    /// The cluster that has fenced this one.
+    var successor: ClusterID?
 
     static func take(_ stack: ReplicaStack, _ runtime: NodeRuntime) async -> NodeMetrics {
         let status: ReplicaStatus = await stack.replica.currentStatus(), monitor: NodeMonitor = runtime.monitor
@@ -26,6 +28,7 @@ struct NodeMetrics {
             connections: stack.query?.connections ?? 0,
             takesClients: stack.query != nil && !monitor.sendsClientsAway.load(ordering: .relaxed),
             isRefused: stack.adapter.isRefused,
-            archive: stack.archiveStatus(status).map { ArchiveMetrics(status: $0, drill: stack.archive?.drill) })
+            archive: stack.archiveStatus(status).map { ArchiveMetrics(status: $0, drill: stack.archive?.drill) },
+            successor: stack.fences.successor)
     }
 }

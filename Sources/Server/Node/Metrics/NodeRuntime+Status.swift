@@ -18,7 +18,9 @@ extension NodeRuntime {
         replica.encryption = encryption.current.status
         replica.disclosures = stack.disclosureStatus(configuration)
         replica.archive = metrics.archive?.status
-        replica.sendsClientsAway = monitor.sendsClientsAway.load(ordering: .relaxed)
+        let isDrained = monitor.sendsClientsAway.load(ordering: .relaxed)
+        replica.sendsClientsAway = isDrained || (stack.query != nil && stack.fences.isFenced)
+        replica.fences = stack.fences.status
         replica.hasReadLease = stack.replica.beginLeaseRead() != nil
         if let query = stack.query { replica.count(await query.requests(), await query.turns()) }
         replica.refusedTokens = (stack.queryAudit?.refusedTokens ?? []).map {

@@ -11,6 +11,7 @@ enum Readiness {
     /// Returns why the node is not ready; empty if it is.
     static func reasons(_ metrics: NodeMetrics?) -> [String] {
         guard let metrics else { return ["belongs to no cluster yet"] }
+        if let successor = metrics.successor { return ["fenced by cluster \(successor)"] }
         let status = metrics.status
         var reasons: [String] = []
         if let damage = status.damage { reasons.append("damaged: \(damage)") }

@@ -10,10 +10,12 @@ extension NodeRuntime {
     private static let askAgainMilliseconds: UInt64 = 1_000
 
     /// Returns when the node can answer: a query node of a cluster with its first read barrier, any other node at once.
+    /// A fenced node has nothing to wait for.
     func canAnswer() async {
-        guard configuration.role == .query, let replica = stack?.replica else { return }
+        guard configuration.role == .query, let stack else { return }
+        let replica = stack.replica
         let end = MonotonicTime.now().adding(milliseconds: Self.barrierMilliseconds)
-        while MonotonicTime.now() < end {
+        while MonotonicTime.now() < end, !stack.fences.isFenced {
             if await replica.passesBarrier(within: .milliseconds(Self.askAgainMilliseconds)) { return }
             try? await Task.sleep(for: .milliseconds(20))
         }

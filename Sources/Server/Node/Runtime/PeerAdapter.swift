@@ -1,3 +1,4 @@
+import AdminService
 import Admission
 import Catalogue
 import Core
@@ -18,6 +19,7 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
 
     private let ends = Mutex(Ends())
     private let admission: Mutex<PeerAdmission>
+    private let fences: FenceKeeper
     /// Held while the network is told whom to dial: what one thread has read must not come after what another has.
     private let dialling = Mutex(())
     private let unreadable = Atomic<Int>(0)
@@ -39,10 +41,11 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
     ///   - save: writes the starts that were met, and blocks for the disk. A start that was met in the moment before a crash may be missing.
     ///   - refused: a node's handshake was refused: who it said it was, its certificate's name, why.
     init(
-        _ admission: PeerAdmission, level: @escaping @Sendable () -> Level, save: @escaping @Sendable (MetStarts) -> Void,
+        _ admission: PeerAdmission, fences: FenceKeeper, level: @escaping @Sendable () -> Level, save: @escaping @Sendable (MetStarts) -> Void,
         refused: @escaping @Sendable (PeerIdentity, String, String) -> Void
     ) {
         self.admission = Mutex(admission)
+        self.fences = fences
         self.level = level
         self.save = save
         self.refused = refused
@@ -74,6 +77,14 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
         return ends.withLock { $0.network }?.send(bytes, to: node, lane: lane) ?? false
     }
 
+    /// Sends a message to all nodes that are connected.
+    func sendToAll(_ bytes: [UInt8]) {
+        guard let network = ends.withLock({ $0.network }) else { return }
+        for node in Set(admission.withLock { $0.addresses.map { $0.node } }) where network.address(of: node) != nil {
+            _ = network.send(bytes, to: node, lane: .consensus)
+        }
+    }
+
     func membershipChanged(_ new: Membership, at index: LogIndex) {
         admission.withLock { $0.change(to: new, at: index) }
         dial()
@@ -84,6 +95,9 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
     // MARK: PeerDelegate
 
     func received(_ bytes: [UInt8], from node: NodeID, lane: PeerLane) {
+        if bytes.first == FenceLedger.messageKind { return fences.take(told: bytes) }
+        // To its cluster a fenced node is cut off. So a fenced majority stops even the nodes that know no fences.
+        if fences.isFenced { return }
         if bytes.first == TermsPoll.kind {
             ends.withLock { $0.terms }?.receive(bytes, from: node)
             return
@@ -130,10 +144,26 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
 
     private var refusals: UInt64 { ends.withLock { $0.network }?.counters.refused[.byPeer] ?? 0 }
 
-    func connected(_ node: NodeID) { pastRefusals.store(refusals, ordering: .relaxed) }
+    func connected(_ node: NodeID) {
+        pastRefusals.store(refusals, ordering: .relaxed)
+        if let message = fences.message { _ = send(message, to: node, bulk: false) }
+        fences.noteAttempt(at: node)
+    }
+
+    func missed(_ node: NodeID) { fences.noteAttempt(at: node) }
     func disconnected(_ node: NodeID) { ends.withLock { $0.replica }?.disconnected(node) }
 
-    var standing: PeerStanding { admission.withLock { $0.standing } }
+    var standing: PeerStanding {
+        var standing = admission.withLock { $0.standing }
+        standing.isFenced = fences.isFenced
+        return standing
+    }
+
+    func fence(for caller: PeerIdentity, standing: PeerStanding, certificate: TLSPeer) -> [UInt8]? {
+        fences.fence(for: certificate.name.system, of: caller.cluster, isFenced: standing.isFenced)
+    }
+
+    func wasShown(fence: [UInt8]) { fences.take(shown: fence) }
 
     /// When the certificate begins that a node uses; nil of one that was not met.
     func certificateStart(of name: String) -> Int64? { certificateStarts.withLock { $0[name] } }

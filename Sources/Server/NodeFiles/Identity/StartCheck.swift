@@ -1,3 +1,4 @@
+import Admission
 import Configuration
 import Core
 
@@ -15,6 +16,7 @@ package enum StartCheck {
         do throws(NodeError) {
             let cluster = try NodeCertificate.read(next).name.cluster
             _ = try NodeIdentity.open(in: next.data, clusterName: cluster, name: next.name, mayBegin: false)
+            _ = try FenceLedger.open(in: next.data)
             try EncryptionCheck.enforce(next)
             return nil
         } catch { return error.description }

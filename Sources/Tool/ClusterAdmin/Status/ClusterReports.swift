@@ -148,7 +148,7 @@ extension ClusterStatus {
             backup,
             oneCluster,
             encryption,
-        ] + [archive, standby, clocks, disclosures, indexes, erasure, memory].compactMap(\.self)
+        ] + [archive, standby, clocks, disclosures, indexes, erasure, memory, fence].compactMap(\.self)
     }
 
     private func detail(of alarm: String, _ node: Node) -> String {

@@ -79,6 +79,7 @@ extension AuditAct {
         case .clusterRescan: "cluster verify"
         case .memberAdd: verb == "rights-reviewed" ? "member add --rights-reviewed" : "member add"
         case .memberTransfer: "member transfer-leader"
+        case .nodeFence: "cluster \(verb ?? "fence")"
         case .nodeDrain: "node \(verb ?? "drain")"
         case .catalogueApply, .catalogueChange: verb ?? "apply"
         case .nodeBackupPiece: "node backup (sent)"

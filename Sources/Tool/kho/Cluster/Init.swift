@@ -55,6 +55,7 @@ struct InitCommand: AsyncParsableCommand {
         for learner in learners {
             formation.tell("\(learner.name)  \(learner.endpoint)  query node, version \(learner.version)")
             _ = try await Formation(forming).add(learner: learner)
+            if !begun { await Fencing(forming).fencePredecessors(afterAdding: learner) }
         }
         await Formation(forming).waitUntilServing(learners)
         output.print(Report(

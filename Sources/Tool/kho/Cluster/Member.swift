@@ -20,9 +20,14 @@ struct MemberCommand: ParsableCommand {
                 node a vote.
 
                 Repeating the command changes nothing. It also re-adds a member without a vote that has lost its data directory.
+
+                The first query node of a restored or recovered cluster fences the old cluster, whose nodes then stop serving when they call the new one. \
+                A trial beside an old cluster that still runs fences nothing.
                 """)
         @Option(help: ArgumentHelp("Administration address of the node, HOST[:7402].", valueName: "host"))
         var learner: String
+        @Flag(help: "This cluster is a trial: do not fence the old cluster, even if that is down.")
+        var trial: Bool = false
         @Flag(help: "Confirm that you have reviewed the rights of a cluster that was restored to an earlier moment.")
         var rightsReviewed: Bool = false
         @OptionGroup var cluster: ClusterOptions
@@ -32,9 +37,11 @@ struct MemberCommand: ParsableCommand {
             guard let endpoint = Endpoint(learner, defaultPort: Reach.adminPort) else {
                 throw CommandError.usage("--learner must be host:port, not \"\(learner)\"")
             }
-            let formation = Formation(try cluster.administration())
+            let administration = try cluster.administration()
+            let formation = Formation(administration)
             let node = try await formation.identify(endpoint)
             let (number, isVoter) = try await formation.add(learner: node, areRightsReviewed: rightsReviewed)
+            if !trial { await Fencing(administration).fencePredecessors(afterAdding: node) }
             await formation.waitUntilServing([node])
             output.print(Report(
                 schema: "kho.member.add/1",

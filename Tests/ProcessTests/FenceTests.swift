@@ -1,0 +1,142 @@
+import Admission
+import Core
+import Harness
+import NodeFiles
+import Testing
+
+/// The main site is the voter n1 and the query node n4. n2 is its standby. n3, n5 and n6 are spare.
+@Processes private final class Sites {
+    let cluster: LocalCluster
+    private let temporary: TemporaryFolder
+
+    init() throws {
+        temporary = try TemporaryFolder(prefix: "kho-fence")
+        cluster = LocalCluster(name: "sites", folder: temporary.path, programs: try World.programs)
+        cluster.extraConfiguration = "\n[consensus]\ntick_milliseconds = 20\n[backup]\nkey = \"../backup.key\"\n"
+        try cluster.makeAuthority()
+        try cluster.makeNodes(storage: 3, query: 3)
+    }
+
+    func end() {
+        cluster.killAll()
+        temporary.remove()
+    }
+
+    func node(_ name: String) throws -> LocalCluster.Node { try #require(cluster.node(name)) }
+    func admin(_ name: String) throws -> String { try node(name).adminAddress }
+    func start(_ names: String...) throws { for name in names { try cluster.start(name) } }
+
+    /// Runs `kho` with the administration address of one node, and the client addresses of these.
+    func kho(_ line: String, at name: String, clients: [String] = []) throws -> CommandResult {
+        var variables = cluster.environment(as: "admin")
+        variables["KHO_ADMIN_ENDPOINTS"] = try admin(name)
+        let addresses = try clients.map { try node($0).clientAddress }
+        variables["KHO_ENDPOINTS"] = addresses.isEmpty ? nil : addresses.joined(separator: ",")
+        return try ChildProcess.run(cluster.kho, line.split(separator: " ").map(String.init), environment: variables)
+    }
+
+    /// Repeats the command until it ends with this status and says the text. Returns all that it said.
+    @discardableResult
+    func until(
+        _ line: String, at name: String, clients: [String] = [], status: Int32 = 0, says text: String = ""
+    ) async throws -> String {
+        var last = ""
+        try await wait(for: "kho \(line) at \(name)", seconds: 60, saying: { last }) {
+            let result = try self.kho(line, at: name, clients: clients)
+            last = result.output + result.errors
+            return result.status == status && (text.isEmpty || last.contains(text))
+        }
+        return last
+    }
+
+    func ledger(_ name: String) throws -> FenceLedger { try FenceLedger.open(in: try node(name).dataFolder) }
+
+    func recover(_ name: String, _ options: String...) throws {
+        cluster.kill(name)
+        let configuration = try node(name).configuration
+        FileAccess.removeTree(try node(name).dataFolder + "/lost")
+        try cluster.command(["node", "recover", "--config", configuration, "--cluster", "sites"] + options)
+        try start(name)
+    }
+
+    /// Forms the main site with n2 as its standby.
+    func form() async throws {
+        try start("n1", "n2", "n4")
+        try await until("init --nodes \(try admin("n1")) --query \(try admin("n4"))", at: "n1")
+        try await add("n2", at: "n1")
+    }
+
+    @discardableResult
+    func add(_ name: String, at leader: String) async throws -> String {
+        try start(name)
+        let said = try await until("member add --learner \(try admin(name))", at: leader)
+        try await until("cluster verify --quick", at: leader)
+        return said
+    }
+}
+
+extension ProcessTests {
+    @Test func theMainSiteBootsAfterAFailover() async throws {
+        let sites = try Sites()
+        defer { sites.end() }
+        try await sites.form()
+        sites.cluster.killAll()
+        try sites.recover("n2")
+        let old = try #require(try sites.ledger("n2").predecessors.first).cluster
+        #expect(try await sites.add("n5", at: "n2").contains("the old cluster \(old) is fenced"))
+
+        // The successor of the successor still shows the fence.
+        sites.cluster.killAll()
+        try sites.recover("n2")
+        #expect(try await sites.add("n6", at: "n2").contains("is fenced"))
+
+        // The old query node boots alone. Clients go to their next address.
+        try sites.start("n4")
+        try await sites.until("cluster health", at: "n4", status: 2, says: "has replaced this one")
+        try await sites.until("get d k", at: "n2", clients: ["n4"], status: 69, says: "Connection refused")
+        #expect(try sites.kho("get d k", at: "n2", clients: ["n4", "n6"]).status != 69)
+        try await wait(for: "the fence on the disk", seconds: 30) { try !sites.ledger("n4").inForce(on: old).isEmpty }
+
+        // The old voter hears of it from the query node, which has restarted, while the successor is down.
+        sites.cluster.killAll()
+        try sites.start("n1", "n4")
+        try await sites.until("agency list", at: "n1", status: 1, says: "this node is fenced by cluster")
+
+        #expect(try sites.kho("cluster unfence", at: "n1").status == 64)
+        try await sites.until("cluster unfence --yes", at: "n1")
+        try sites.start("n2")
+        try await sites.until("cluster health", at: "n2", status: 2, says: "run kho cluster fence \(old)")
+        try await sites.until("agency list", at: "n1")
+        try await wait(for: "the client port", seconds: 30) {
+            try sites.kho("get d k", at: "n1", clients: ["n4"]).status != 69
+        }
+
+        try await sites.until("cluster fence \(old)", at: "n2")
+        try await sites.until("agency list", at: "n1", status: 1, says: "this node is fenced by cluster")
+        try await wait(for: "no unfenced caller", seconds: 30) {
+            try !sites.kho("cluster health", at: "n2").output.contains("is not fenced")
+        }
+    }
+
+    @Test func neitherATrialNorARemovedMemberStopsTheRunningCluster() async throws {
+        let sites = try Sites()
+        defer { sites.end() }
+        let key = sites.cluster.folder + "/backup.key"
+        let backup = sites.cluster.folder + "/b.kho"
+        try sites.cluster.command(["node", "backup-key", key])
+        try await sites.form()
+        try await sites.until("node backup n1 \(backup)", at: "n1")
+        try sites.cluster.command(["node", "restore", backup, "--key", key, "--config", sites.node("n3").configuration])
+        try sites.start("n3")
+        #expect(try await sites.add("n5", at: "n3").contains("is a trial and stops nothing"))
+
+        try await sites.until("member remove n2 --yes", at: "n1")
+        try await sites.until("cluster verify --quick", at: "n1")
+        try sites.recover("n2", "--force")
+        #expect(try await sites.add("n6", at: "n2").contains("is a trial and stops nothing"))
+
+        for name in ["n2", "n3"] { #expect(try sites.ledger(name).fences.isEmpty) }
+        for name in ["n1", "n4"] { #expect(try sites.ledger(name).isEmpty) }
+        try await sites.until("agency list", at: "n4")
+    }
+}
