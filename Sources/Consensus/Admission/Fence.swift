@@ -2,7 +2,7 @@ import Core
 
 /// An administrator's signed statement that a cluster has a successor and must serve no more, or that it may again.
 ///
-///     cluster 16 | successor 16 | time i64 | lifted u8 | certificates, with a length u16 | signature, with a length u16
+///     cluster 16 | successor 16 | time i64 | lifted u8 | certificates | signature, each with a length u16
 package struct Fence: Equatable, Sendable {
     /// Bytes of a whole fence at most: a chain of several RSA certificates.
     package static let bytesMax: Int = 16 << 10

@@ -3,6 +3,8 @@ extension HelpExamples {
     static let operation: Table = [
         "init": "kho init --nodes n1:7402,n2:7402,n3:7402 --query q1:7402",
         "cluster configure": "kho cluster configure --read-mode lease",
+        "cluster fence": "kho cluster fence 7c1e52a09b3d4f6e8a1c0d2b5e7f9a34",
+        "cluster unfence": "kho cluster unfence --admin-endpoints n1:7402 --yes",
         "cluster restart": "kho cluster restart q1 n2 --patience 5m",
         "member add": "kho member add --learner n4:7402",
         "member promote": "kho member promote n4",
