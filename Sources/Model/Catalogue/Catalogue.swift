@@ -153,6 +153,12 @@ package struct Catalogue: Sendable {
 
     mutating func changed(at index: LogIndex) { policyIndex = index }
 
+    /// Uses up a number for something that is no object.
+    mutating func takeNumber() -> UInt32 {
+        nextID += 1
+        return nextID - 1
+    }
+
     /// Changes from this index on are those of the level.
     package mutating func raise(to level: Level, at index: LogIndex) {
         self.level = level

@@ -12,7 +12,8 @@ package final class ArchiveReplay {
     package let backup: ArchivedBackup?
     /// The number of indexes at which a node's digest fitted.
     package private(set) var comparedDigests: Int = 0
-    private let state: ScratchState
+    /// Whoever changes it cannot advance afterwards.
+    package let state: ScratchState
     private var log: ArchiveLog
     /// The last index at which a digest fitted, or else the first.
     private var verified: LogIndex
@@ -81,26 +82,9 @@ package final class ArchiveReplay {
         try state.commit()
     }
 
-    /// Removes the erased records, first those that this cluster erased itself. It cannot advance afterwards.
-    /// Their bytes stay in the scratch file's free pages, which no snapshot of it has.
+    /// See `ScratchState.erase`. It cannot advance afterwards.
     package func erase(_ erasures: LaterErasures) throws(ReplayError) -> [LaterErasures.Removal] {
-        var removals: [LaterErasures.Removal] = []
-        for dataset in try read({ view throws(StoreError) in view.catalogue.datasets }) {
-            var rest: [LaterErasures.Erasure] = erasures.all.filter {
-                $0.code == dataset.code || $0.code == nil && $0.dataset == dataset.id
-            }
-            while let first = rest.first {
-                let keys: [[UInt8]] = rest.prefix { $0.cluster == first.cluster && $0.dataset == first.dataset }.map(
-                    \.key)
-                rest.removeFirst(keys.count)
-                let count: Int = try state.erase(keys, of: dataset.id)
-                guard count > 0 else { continue }
-                let isLater: Bool = first.dataset != dataset.id
-                removals.append(
-                    .init(cluster: first.cluster, dataset: dataset.code, records: count, isByLaterDataset: isLater))
-            }
-        }
-        return removals
+        try state.erase(erasures)
     }
 
     /// Lets `advance` go on with a newer listing of the same cluster.

@@ -48,18 +48,26 @@ package struct LaterErasures: Sendable {
     package init(
         after index: LogIndex, of cluster: ArchivedCluster, among clusters: [ArchivedCluster], in scratch: String
     ) throws(ReplayError) {
-        try judge(requests(of: cluster, after: index, since: .zero), of: cluster, in: scratch)
         let others: [ArchivedCluster] = clusters.filter { $0.name == cluster.name && $0.id != cluster.id }
-        guard !others.isEmpty else { return }
         var time: LogTime = cluster.backups.last { $0.point.index == index }?.point.time ?? .zero
-        if time == .zero, index > LogIndex(0) {
+        if !others.isEmpty, time == .zero, index > LogIndex(0) {
             try cluster.forEachEntry(after: index.previous, through: index) { time = $0.time }
         }
+        try self.init(after: ArchivePoint(index: index, time: time), of: cluster, besides: others, in: scratch)
+    }
+
+    /// The same after an entry that the archive need not have, as it need not have the entry's cluster.
+    init(
+        after source: ArchivePoint, of cluster: ArchivedCluster?, besides others: [ArchivedCluster], in scratch: String
+    ) throws(ReplayError) {
+        if let cluster { try judge(requests(of: cluster, after: source.index, since: .zero), of: cluster, in: scratch) }
+        let time: LogTime = source.time
+        let end: LogTime = cluster?.end.time ?? time
         for other in others where other.end.time > time {
             let first: LogIndex = min(other.whole.start.index, other.pieces.first?.first.previous ?? LogIndex(.max))
             let start: LogIndex = other.backups.last { $0.point.time <= time }?.point.index ?? first
             let asked: [Request] = requests(of: other, after: start, since: time)
-            if asked.contains(where: { $0.time < cluster.end.time }) { concurrent.append(other.id) }
+            if asked.contains(where: { $0.time < end }) { concurrent.append(other.id) }
             try judge(asked, of: other, in: scratch)
         }
     }
@@ -100,7 +108,7 @@ package struct LaterErasures: Sendable {
             var taken: Bool? = try replay.flatMap { replay throws(ReplayError) in try Self.isTaken(index, in: replay) }
             if taken == nil, failedAt != base {
                 replay = nil
-                replay = try Self.unlessFaulty { () throws(ReplayError) in
+                replay = try ReplayError.unlessFaulty { () throws(ReplayError) in
                     try ArchiveReplay(cluster, toward: index.previous, in: scratch)
                 }
                 if let replay { taken = try Self.isTaken(index, in: replay) }
@@ -116,7 +124,8 @@ package struct LaterErasures: Sendable {
         presumed += unreached.count
         replay = nil
         let end: LogIndex = cluster.periods.last?.end.index ?? cluster.end.index
-        replay = try Self.unlessFaulty { () throws(ReplayError) in try ArchiveReplay(cluster, toward: end, in: scratch)
+        replay = try ReplayError.unlessFaulty { () throws(ReplayError) in
+            try ArchiveReplay(cluster, toward: end, in: scratch)
         }
         if let replay { _ = try Self.isTaken(end, in: replay) }
         try add(unreached, of: cluster.id, namedBy: replay)
@@ -133,15 +142,18 @@ package struct LaterErasures: Sendable {
 
     /// Advances through the entry. Nil if a gap or a fault is in the way.
     private static func isTaken(_ index: LogIndex, in replay: ArchiveReplay) throws(ReplayError) -> Bool? {
-        try unlessFaulty { () throws(ReplayError) -> Bool in
+        try ReplayError.unlessFaulty { () throws(ReplayError) -> Bool in
             var last: CommandOutcome?
             try replay.advance(through: index) { last = $1 }
             // A retry is answered with the index of its first application.
             return last == .written(index)
         }
     }
+}
 
-    private static func unlessFaulty<T>(_ body: () throws(ReplayError) -> T) throws(ReplayError) -> T? {
+extension ReplayError {
+    /// Nil if a gap or a fault of the archive stops the body.
+    static func unlessFaulty<T>(_ body: () throws(ReplayError) -> T) throws(ReplayError) -> T? {
         do throws(ReplayError) { return try body() } catch {
             switch error {
             case .outside, .damaged, .disagreement, .wrongDigest: return nil

@@ -1,9 +1,10 @@
 import Backup
+import Catalogue
 import Core
 import Store
 
 /// A decrypted state in a private folder, which goes with it. Owned by one thread.
-final class ScratchState {
+package final class ScratchState {
     /// A transaction is committed at so many operations and index entries. Each may hold a page in memory.
     private static let transactionOperations: Int = 32_768
     private static let transactionBytes: Int = 32 << 20
@@ -12,25 +13,56 @@ final class ScratchState {
     /// Entries are staged in portions of about so many operations.
     private static let portionOperations: Int = 512
 
-    let store: StateStore
+    /// For reading only.
+    package let store: StateStore
     private let folder: TemporaryFolder
     private let space: ScratchSpace
     private var staged: (operations: Int, bytes: Int) = (0, 0)
     private var writtenAtCheckpoint: Int = 0
 
-    /// Installs the backup; without one the state is empty.
-    init(of cluster: ArchivedCluster, from backup: ArchivedBackup?, in scratch: String) throws(ReplayError) {
+    /// An empty state, with space for one of so many sealed bytes.
+    private init(cluster: ClusterID, sealedBytes: UInt64, in scratch: String) throws(ReplayError) {
         space = ScratchSpace(in: scratch)
         if let shortage = space.shortage { throw .shortage(shortage) }
         do throws(FileError) { folder = try TemporaryFolder(prefix: "state", in: scratch) } catch {
             throw SpaceShortage(errno: error.code, path: scratch) == nil
                 ? .file(error) : .diskFull(path: ScratchFolder.parent(of: scratch))
         }
-        let mapBytes: Int = ScratchSpace.mapBytes(sealedBytes: backup?.bytes ?? 0, grows: true)
+        let mapBytes: Int = ScratchSpace.mapBytes(sealedBytes: sealedBytes, grows: true)
         do throws(StoreError) {
-            store = try StateStore(directory: folder.path, cluster: cluster.id, options: .init(mapBytes: mapBytes))
+            store = try StateStore(directory: folder.path, cluster: cluster, options: .init(mapBytes: mapBytes))
         } catch { throw Self.failure(error, in: scratch) }
+    }
+
+    /// Installs the backup; without one the state is empty.
+    convenience init(of cluster: ArchivedCluster, from backup: ArchivedBackup?, in scratch: String) throws(ReplayError)
+    {
+        try self.init(cluster: cluster.id, sealedBytes: backup?.bytes ?? 0, in: scratch)
         if let backup { try install(backup, key: cluster.key) }
+    }
+
+    /// Installs a backup that need not be in an archive.
+    package convenience init(backup path: String, key: BackupKey, in scratch: String) throws(ReplayError) {
+        let backup: ArchivedBackup
+        do throws(ArchiveFault) { backup = try ArchivedBackup(path: path, key: key) } catch {
+            throw .damaged(error, last: nil)
+        }
+        try self.init(cluster: backup.description.cluster, sealedBytes: backup.bytes, in: scratch)
+        try install(backup, key: key)
+    }
+
+    /// Copies a node's state, and applies the entries that follow it.
+    package convenience init(copying other: StateStore, then tail: [LogEntry], in scratch: String) throws(ReplayError) {
+        try self.init(cluster: other.cluster, sealedBytes: UInt64(other.usedBytes), in: scratch)
+        let copy: StateStore = store
+        try storing { () throws(StoreError) in
+            let image: SnapshotSource = try other.exportSnapshot()
+            let sink: SnapshotSink = try copy.beginInstall(image.header)
+            while let chunk = try image.nextChunk() { try sink.write(chunk) }
+            try copy.install(sink)
+        }
+        try stage(tail[...]) { _, _ in }
+        try commit()
     }
 
     private func install(_ backup: ArchivedBackup, key: BackupKey) throws(ReplayError) {
@@ -73,8 +105,42 @@ final class ScratchState {
         }
     }
 
+    /// The catalogue as of the last commit.
+    func catalogue() throws(ReplayError) -> Catalogue {
+        try storing { () throws(StoreError) in try store.withReadView { view throws(StoreError) in view.catalogue } }
+    }
+
+    /// See `StateStore.narrowOutsideLog`.
+    func narrow(to later: Catalogue) throws(ReplayError) -> Bool {
+        let isChanged: Bool = try storing { () throws(StoreError) in try store.narrowOutsideLog(to: later) }
+        try commit()
+        return isChanged
+    }
+
+    /// Removes the erased records, first those that this cluster erased itself.
+    /// Their bytes stay in the scratch file's free pages, which no snapshot of it has.
+    func erase(_ erasures: LaterErasures) throws(ReplayError) -> [LaterErasures.Removal] {
+        var removals: [LaterErasures.Removal] = []
+        for dataset in try catalogue().datasets {
+            var rest: [LaterErasures.Erasure] = erasures.all.filter {
+                $0.code == dataset.code || $0.code == nil && $0.dataset == dataset.id
+            }
+            while let first = rest.first {
+                let keys: [[UInt8]] = rest.prefix { $0.cluster == first.cluster && $0.dataset == first.dataset }.map(
+                    \.key)
+                rest.removeFirst(keys.count)
+                let count: Int = try erase(keys, of: dataset.id)
+                guard count > 0 else { continue }
+                let isLater: Bool = first.dataset != dataset.id
+                removals.append(
+                    .init(cluster: first.cluster, dataset: dataset.code, records: count, isByLaterDataset: isLater))
+            }
+        }
+        return removals
+    }
+
     /// Removes records in bounded transactions. Returns how many there were.
-    func erase(_ keys: [[UInt8]], of dataset: DatasetID) throws(ReplayError) -> Int {
+    private func erase(_ keys: [[UInt8]], of dataset: DatasetID) throws(ReplayError) -> Int {
         var count: Int = 0
         for first in stride(from: 0, to: keys.count, by: Self.portionOperations) {
             let portion: [[UInt8]] = Array(keys[first...].prefix(Self.portionOperations))

@@ -147,7 +147,7 @@ extension Catalogue {
 
 extension Condition {
     /// Both conditions. A part that this one has already is not added again.
-    fileprivate func and(_ other: Condition) -> Condition {
+    func and(_ other: Condition) -> Condition {
         // By bytes, since texts that `==` takes for equal may hold for different records.
         let known = parts.map { Condition($0).encoded() }
         let added = other.parts.filter { !known.contains(Condition($0).encoded()) }

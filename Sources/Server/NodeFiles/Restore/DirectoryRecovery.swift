@@ -1,5 +1,6 @@
 import Core
 import Glibc
+import Replay
 import SegmentLog
 import Store
 
@@ -15,6 +16,10 @@ package struct DirectoryRecovery {
     /// The node's identity as a member of the cluster that is lost.
     private let identity: NodeIdentity
     private let old: NodeIdentity.Place
+    /// A copy of `contents` that has passed the gate, and is recovered in their place.
+    package var passed: ScratchState?
+    /// The files of `EarlierTerms`.
+    package var earlierTerms: [EarlierTerms.File] = []
 
     private var data: String { configuration.data }
     /// The new cluster's files, until they are complete.
@@ -72,6 +77,12 @@ package struct DirectoryRecovery {
             name: identity.clusterName, id: old.cluster, membership: membership,
             last: tail.last.map { LogPosition(index: $0.index, term: $0.term) } ?? store.applied.position,
             time: (tail.last?.time ?? store.applied.time).milliseconds)
+    }
+
+    /// The node's state, for reading only, and the entries that follow it. To be released before `recover`.
+    package func contents() throws(RestoreError) -> (store: StateStore, tail: [LogEntry]) {
+        let store = try openStore()
+        return (store, try tail(after: store.applied.position))
     }
 
     private func openStore() throws(RestoreError) -> StateStore {
@@ -151,7 +162,8 @@ package struct DirectoryRecovery {
     private func makeState(
         _ voter: FoundingVoter, _ clock: Int64?, _ progress: (UInt64) -> Void
     ) throws(RestoreError) -> (Founding, [(code: String, records: UInt64)]) {
-        let store = try openStore()
+        let store: StateStore
+        if let passed { store = passed.store } else { store = try openStore() }
         var tail = try tail(after: store.applied.position)[...]
         let made: (founding: Founding, datasets: [(code: String, records: UInt64)], old: SnapshotHeader)
         let members: [Membership.Member]
@@ -184,6 +196,7 @@ package struct DirectoryRecovery {
             made = (founding, datasets, image.header)
         } catch { throw RestoreError(error, writingTo: data) }
         try GapFile(directory: data, node: configuration.name).noteRestoration(of: made.old, members: members)
+        try EarlierTerms(directory: data).write(earlierTerms)
         return (made.founding, made.datasets)
     }
 

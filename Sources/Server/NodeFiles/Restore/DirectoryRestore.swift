@@ -16,8 +16,8 @@ package final class DirectoryRestore {
     package var level: Level { header.level }
     /// The number of the state's entries.
     package var entries: Int { Int(clamping: header.entries) }
-    /// The files of the `RightsReview` with which the node begins; empty if it needs none.
-    package var review: [RightsReview.File] = []
+    /// The files of `EarlierTerms`.
+    package var earlierTerms: [EarlierTerms.File] = []
     /// The old cluster's members at a later time than the state's. Their logs are left behind too.
     package var laterMembers: [Membership.Member] = []
     private let configuration: NodeConfiguration
@@ -72,7 +72,7 @@ package final class DirectoryRestore {
     }
 
     /// The folders that a restoration makes.
-    private static let folders: [String] = ["state", "log", RightsReview.name]
+    private static let folders: [String] = ["state", "log", RightsReview.name, EarlierTerms.name]
 
     /// Whether state and log are the unfinished work of an earlier run, from which no node has started.
     private static func wasKilled(in data: String) -> Bool {
@@ -140,9 +140,7 @@ package final class DirectoryRestore {
             let members: [Membership.Member] = former.membership.members
             try GapFile(directory: data, node: configuration.name)
                 .noteRestoration(of: header, members: members + laterMembers.filter { !members.contains($0) })
-            do throws(FileError) {
-                if !review.isEmpty { try RightsReview(directory: data).begin(with: review) }
-            } catch { throw .node(.file(error)) }
+            try EarlierTerms(directory: data).write(earlierTerms)
             do throws(NodeError) { try voter.identity(clusterName: former.name).save(in: data) } catch { throw .node(error) }
             return Outcome(content: content, cluster: voter.cluster, founding: founding)
         } catch {

@@ -1,12 +1,9 @@
 import Core
 import Glibc
 
-/// The folder `later` of a data directory that was restored to an earlier moment. It holds the catalogue of the
-/// archive's end. While it exists the node adds no member, so no query node serves rights that nobody has reviewed.
+/// The folder `later`, which release 0.5.0 leaves in a data directory that it restores to an earlier moment. Such a
+/// state has not passed the `RestoreGate`, so the node adds no member until somebody has reviewed its rights.
 package struct RightsReview: Sendable {
-    /// A file of the folder.
-    package typealias File = (name: String, bytes: [UInt8])
-
     static let name: String = "later"
     package let path: String
 
@@ -14,12 +11,6 @@ package struct RightsReview: Sendable {
 
     /// Also true if the folder cannot be examined.
     package var isDue: Bool { !FileAccess.isMissing(path) }
-
-    /// Writes the folder durably.
-    func begin(with files: [File]) throws(FileError) {
-        try FileAccess.makeFolders(path)
-        for file in files { try FileAccess.replace(path + "/" + file.name, file.bytes) }
-    }
 
     /// Removes the folder durably.
     package func end() throws(FileError) {

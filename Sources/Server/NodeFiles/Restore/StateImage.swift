@@ -31,17 +31,33 @@ package struct StateImage {
 
     /// The replay's present state. Reading fails with EINTR once `isInterrupted`.
     package init(_ replay: ArchiveReplay, isInterrupted: @escaping () -> Bool = { false }) throws(RestoreError) {
-        let source: SnapshotSource
-        do throws(StoreError) { source = try replay.store.exportSnapshot() } catch { throw .node(.store(error)) }
         let first: BackupDescription? = replay.backup?.description
-        description = BackupDescription(
+        let description = BackupDescription(
             cluster: replay.cluster.id, clusterName: replay.cluster.name, node: first?.node ?? "",
             version: first?.version ?? "", time: first?.time ?? replay.cluster.whole.start.time.milliseconds,
-            snapshot: source.header.encoded())
+            snapshot: [])
+        try self.init(replay.state, description, isInterrupted: isInterrupted)
+    }
+
+    /// A changed copy of another image's state. Reading fails with EINTR once `isInterrupted`.
+    package init(
+        _ state: ScratchState, replacing original: StateImage, isInterrupted: @escaping () -> Bool
+    ) throws(RestoreError) {
+        try self.init(state, original.description, isInterrupted: isInterrupted)
+    }
+
+    private init(
+        _ state: ScratchState, _ first: BackupDescription, isInterrupted: @escaping () -> Bool
+    ) throws(RestoreError) {
+        let source: SnapshotSource
+        do throws(StoreError) { source = try state.store.exportSnapshot() } catch { throw .node(.store(error)) }
+        description = BackupDescription(
+            cluster: first.cluster, clusterName: first.clusterName, node: first.node, version: first.version,
+            time: first.time, snapshot: source.header.encoded())
         (header, bytesMin) = (source.header, 0)
         next = { () throws(RestoreError) in
             do throws(StoreError) {
-                if isInterrupted() { throw .file(operation: "read", path: replay.store.directory, errno: EINTR) }
+                if isInterrupted() { throw .file(operation: "read", path: state.store.directory, errno: EINTR) }
                 return try source.nextChunk().map { ($0, source.entries) }
             } catch { throw .node(.store(error)) }
         }

@@ -5,17 +5,35 @@ import Replay
 import Store
 
 extension LaterErasures {
-    /// For a restoration or an extraction of a single backup.
+    /// For an extraction of a single backup.
     package static let unknownToBackup: Message = """
         a backup knows no later erasures, so those records come back: use the archive's directory, or erase them again
         """
+
+    /// Returns the number of removed records. It names the other clusters that erased some, and needs `--force` for one
+    /// that ran beside this one.
+    package func admit(_ all: [Removal], in cluster: ClusterID, force: Bool) throws(CommandError) -> Int {
+        let foreign: [Removal] = all.filter { $0.cluster != cluster }
+        if !force, let id = foreign.map(\.cluster).first(where: concurrent.contains) {
+            throw .checkFailed(
+                "another cluster of this name erased records while this one still ran, so it may be a trial",
+                details: foreign.map(\.line),
+                remedy: "--ignore-erasures-of \(id.description) to keep those records, or --force to leave them out")
+        }
+        for removal in foreign { StandardStreams.warn(removal.line) }
+        if !foreign.isEmpty {
+            StandardStreams.note("they are left out; if that cluster was a trial, repeat with --ignore-erasures-of ID")
+        }
+        for removal in all where removal.isByLaterDataset { StandardStreams.warn(removal.reuseLine) }
+        return all.map(\.records).reduce(0, +)
+    }
 
     /// Says what was erased again, and what may have come back.
     ///
     /// - Parameters:
     ///   - level: of the moment.
-    ///   - end: of the archive.
-    package func tell(erased count: Int, at level: Level, knownUntil end: ArchivePoint) {
+    ///   - end: of the archive; nil if the caller tells of it.
+    package func tell(erased count: Int, at level: Level, knownUntil end: ArchivePoint? = nil) {
         if count > 0 {
             StandardStreams.note("records that were erased later, and are left out: \(HumanText.grouped(count))")
         }
@@ -24,6 +42,7 @@ extension LaterErasures {
                 "erasures that could not be replayed, and are taken to have succeeded: \(HumanText.grouped(presumed))")
         }
         if !level.knowsErasures { StandardStreams.warn(Self.unmarked) }
+        guard let end else { return }
         // No archive shows whether its node has stalled.
         StandardStreams.warn(
             "the archive knows no erasure after \(end.phrase): such records come back, and must be erased again")
@@ -55,4 +74,9 @@ extension LaterErasures.Gap {
         return ["cluster \(cluster.description) has no piece from \(first.phrase) to \(last.phrase)"]
             + faults.map(\.sentence)
     }
+}
+
+extension NotedEnd {
+    /// For one that the archive lacks.
+    package var line: Message { "\(path) is missing, which ends/ names as a node's last piece" }
 }

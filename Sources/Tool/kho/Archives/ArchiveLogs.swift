@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterAdmin
 import Console
 import Core
+import NodeFiles
 import Recovery
 
 extension ArchiveCommand {
@@ -12,24 +13,47 @@ extension ArchiveCommand {
             discussion: """
                 Search the directory with kho disclosure search --files. Its files are not encrypted. If lines are \
                 missing, the rest is written and the exit status is 2.
+
+                On a query node that has lost its disclosure log, --put-back returns the archived files to it. The \
+                node may be running.
                 """)
         @Argument(help: "Directory of the archive.", completion: .directory)
         var directory: String?
         @Option(help: ArgumentHelp("Only the files of this node.", valueName: "name"))
         var node: String?
         @Option(help: ArgumentHelp("New or empty directory to write.", valueName: "directory"), completion: .directory)
-        var to: String
+        var to: String?
+        @Option(
+            help: ArgumentHelp(
+                "In place of --to: return the disclosure log to the node with this configuration file.",
+                valueName: "file"), completion: .file(extensions: ["toml"]))
+        var putBack: String?
         @OptionGroup var archive: ArchiveOptions
         @OptionGroup var output: OutputOptions
 
         func run() throws {
             try DisclosureCommand.refuseRepeats(of: ["--node"])
+            guard (self.to == nil) != (putBack == nil) else {
+                throw CommandError.usage("give either --to or --put-back")
+            }
+            var home: NodeConfiguration?
+            if let putBack { home = try NodeConfiguration.loadForCommand(putBack) }
             let place = try archive.place(directory)
             var logs: LogExtraction = try .init(
-                place.folder, key: NodeCommand.SealedFile.key(at: place.key), cluster: archive.choice.id(), node: node)
-            let scratch: ArchiveScratch = try ArchiveScratch(in: LogExtraction.folder(above: to))
+                place.folder, key: NodeCommand.SealedFile.key(at: place.key), cluster: archive.choice.id(),
+                node: node ?? home?.name)
+            let to: String = self.to ?? home?.disclosures.folder ?? ""
+            var back: LogReturn?
+            if let home { back = try LogReturn(to: to, besides: home.data) }
+            let parent: String = try back?.folder ?? LogExtraction.folder(above: to)
+            let scratch: ArchiveScratch = try ArchiveScratch(in: parent)
             defer { scratch.remove() }
-            try logs.write(to: to, by: scratch.path)
+            let extracted: String = back == nil ? to : scratch.path + "/all"
+            try logs.write(to: extracted, by: scratch.path)
+            if let back {
+                let count: Int = try back.take(from: extracted)
+                StandardStreams.note("files that were put back into \(to): \(HumanText.grouped(count))")
+            }
             output.print(logs.report)
             guard logs.faults.isEmpty else {
                 throw CommandError.checkFailed(

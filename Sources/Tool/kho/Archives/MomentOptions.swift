@@ -16,11 +16,7 @@ struct MomentOptions: ParsableArguments {
             valueName: "moment"))
     var at: String?
     @OptionGroup var choice: ClusterChoice
-    @Option(
-        help: ArgumentHelp(
-            "With an archive: keep the records that only this other cluster erased, such as a trial. Repeatable.",
-            valueName: "id"))
-    var ignoreErasuresOf: [String] = []
+    @OptionGroup var ignored: IgnoredClusters
 
     /// Whether the path is a directory. Throws if it is a file, and these options are given.
     func isArchive(_ path: String) throws(CommandError) -> Bool {
@@ -43,16 +39,14 @@ struct MomentOptions: ParsableArguments {
         }
         let id: ClusterID? = try choice.id()
         LiveArchive.waitForOpenPieces(in: sealed.file)
+        let notedEnds: [NotedEnd] = NotedEnd.all(in: sealed.file)
         let inventory: ArchiveInventory = try ArchiveOptions.inventory(of: sealed.file, key: sealed.key)
         let found: FoundMoment = try replaying(option: "--at") { () throws(ReplayError) in
             let cluster: ArchivedCluster = try inventory.cluster(
                 id: id, named: id == nil ? name : nil, covering: moment)
             return FoundMoment(
-                inventory: inventory, cluster: cluster, index: try cluster.index(at: moment), ignored: ignoreErasuresOf)
-        }
-        let others: [String] = inventory.clusters.filter { $0.id != found.cluster.id }.map(\.id.description)
-        if let wrong = ignoreErasuresOf.first(where: { !others.contains($0) }) {
-            throw .usage("--ignore-erasures-of needs the id of another cluster in the archive, not \(wrong)")
+                inventory: inventory, cluster: cluster, index: try cluster.index(at: moment),
+                ignored: ignored.ignoreErasuresOf, notedEnds: notedEnds)
         }
         StandardStreams.note("the archive ends with \(found.cluster.end.phrase)")
         return found
@@ -66,6 +60,7 @@ struct FoundMoment {
     let index: LogIndex
     /// The ids of the clusters whose erasures do not count.
     let ignored: [String]
+    let notedEnds: [NotedEnd]
 
     private var counted: [ArchivedCluster] {
         inventory.clusters.filter { $0.name == cluster.name && !ignored.contains($0.id.description) }
@@ -74,15 +69,31 @@ struct FoundMoment {
     /// The last entry of the clusters whose erasures count.
     var lastKnown: ArchivePoint { counted.map(\.end).max { $0.time < $1.time } ?? cluster.end }
 
+    /// Throws unless each value of `--ignore-erasures-of` names another of these clusters.
+    static func expect(
+        _ ignored: [String], among clusters: [ArchivedCluster], besides own: ClusterID
+    ) throws(CommandError) {
+        let others: [String] = clusters.filter { $0.id != own }.map(\.id.description)
+        if let wrong = ignored.first(where: { !others.contains($0) }) {
+            throw .usage("--ignore-erasures-of needs the id of another cluster in the archive, not \(wrong)")
+        }
+    }
+
     /// Reads the archive after the index.
     func laterErasures(in scratch: ArchiveScratch) throws(CommandError) -> LaterErasures {
-        try replaying(option: "--at") { () throws(ReplayError) in
+        try Self.expect(ignored, among: inventory.clusters, besides: cluster.id)
+        return try replaying(option: "--at") { () throws(ReplayError) in
             try LaterErasures(after: index, of: cluster, among: counted, in: scratch.path)
         }
     }
 
     /// What a lost history adds to the gaps: the present one may have erasures and revocations.
     var forkLines: [Message] { cluster.fork.map { [HistoryFork.finding, $0.evidence] } ?? [] }
+
+    /// The cluster's last pieces that `ends/` names and the archive lacks.
+    var missingEndLines: [Message] {
+        notedEnds.filter { $0.cluster == cluster.id && $0.last > cluster.end.index }.map(\.line)
+    }
 
     /// Refuses gaps after the moment, or with `--force` warns of them.
     static func pass(_ gaps: [Message], _ message: Message, faults: [ArchiveFault], force: Bool) throws(CommandError) {
@@ -95,8 +106,7 @@ struct FoundMoment {
         for detail in gaps { StandardStreams.tell("  \(detail)") }
     }
 
-    /// Removes the erased records, and returns their number. It names the other clusters that erased some, and needs
-    /// `--force` for one that ran beside this one.
+    /// Removes the erased records, and returns their number. See `LaterErasures.admit`.
     ///
     /// - Parameter dataset: the code of the only one that matters.
     func erase(
@@ -105,19 +115,7 @@ struct FoundMoment {
         let all: [LaterErasures.Removal] = try replaying { () throws(ReplayError) in
             try replay.erase(erasures).filter { $0.dataset == dataset ?? $0.dataset }
         }
-        let foreign: [LaterErasures.Removal] = all.filter { $0.cluster != cluster.id }
-        if !force, let id = foreign.map(\.cluster).first(where: erasures.concurrent.contains) {
-            throw .checkFailed(
-                "another cluster of this name erased records while this one still ran, so it may be a trial",
-                details: foreign.map(\.line),
-                remedy: "--ignore-erasures-of \(id.description) to keep those records, or --force to leave them out")
-        }
-        for removal in foreign { StandardStreams.warn(removal.line) }
-        if !foreign.isEmpty {
-            StandardStreams.note("they are left out; if that cluster was a trial, repeat with --ignore-erasures-of ID")
-        }
-        for removal in all where removal.isByLaterDataset { StandardStreams.warn(removal.reuseLine) }
-        return all.map(\.records).reduce(0, +)
+        return try erasures.admit(all, in: cluster.id, force: force)
     }
 
     /// Replays to the index, and shows the progress. The caller rescans the state.

@@ -6,6 +6,7 @@ import Localization
 import NodeFiles
 import Records
 import Recovery
+import Replay
 
 extension NodeCommand {
     /// `kho node recover`
@@ -18,9 +19,10 @@ extension NodeCommand {
                 khod, and add all other nodes with empty data directories.
 
                 Every log entry on this node is kept, even if it was not known to be committed. Writes that only the \
-                lost nodes had are gone. These may include revocations, so review the agreements first. The lost nodes \
-                must never start again with their old data. A query node can be recovered with role = "storage" in its \
-                configuration.
+                lost nodes had are gone. A query node can be recovered with role = "storage" in its configuration.
+
+                Later erasures and withdrawals of rights are repeated, as far as the archive of the configuration or \
+                of --archive knows them.
 
                 The state is copied, so it needs the same space again. The old one is moved to DATA/lost.
 
@@ -39,6 +41,17 @@ extension NodeCommand {
         var config = "/etc/kho/khod.toml"
         @Option(help: ArgumentHelp("Name of the cluster; skips the confirmation.", valueName: "name"))
         var cluster: String?
+        @OptionGroup var later: LaterArchiveOption
+        @Option(
+            help: ArgumentHelp("Key file of the archive (default: that of the configuration).", valueName: "file"),
+            completion: .file())
+        var backupKey: String?
+        @OptionGroup var ignored: IgnoredClusters
+        @Option(
+            help: ArgumentHelp(
+                "With an archive: directory for a second copy of the data (default: on the node's disk).",
+                valueName: "directory"), completion: .directory)
+        var scratch: String?
         @OptionGroup var options: NewClusterOptions
         @OptionGroup var output: OutputOptions
 
@@ -57,24 +70,49 @@ extension NodeCommand {
                     throw CommandError.restoring(error, file: configuration.data, check: false)
                 }
             }
-            let (recovery, found) = try told { () throws(RestoreError) in
-                let recovery = try DirectoryRecovery(configuration)
-                return (recovery, try recovery.look())
+            var recovery = try told { () throws(RestoreError) in try DirectoryRecovery(configuration) }
+            let found = try told { () throws(RestoreError) in try recovery.look() }
+            let tail = try told { () throws(RestoreError) in
+                try recovery.contents().tail.map { LogPosition(index: $0.index, term: $0.term) }
             }
             let members = await FormerMembers.ask(found, as: configuration, timeout: options.timeout)
-            try options.pass(members, members.obstacle(toRecovering: configuration.name))
+            let archives = try ReachedArchives(
+                after: NewClusterSource(.node(tail: tail), of: found), named: later.archive, orOf: configuration,
+                key: backupKey ?? configuration.backupKey, ignoring: ignored.ignoreErasuresOf)
+            let obstacle = members.obstacle(toRecovering: configuration.name)
+            if obstacle == nil || options.force {
+                try archives.offerLaterSource(config: config, mayAsk: cluster == nil && !options.dryRun)
+            }
+            var folder: ArchiveScratch?
+            if archives.hasLater { folder = try ArchiveScratch(ScratchPlace(scratch, restoring: configuration)) }
+            defer { folder?.remove() }
+            let gate = try NewClusterGate(archives, in: folder, force: options.force)
+            try options.pass(members, obstacle.map { gate.namingGaps($0) })
+            try gate.passGaps()
+            archives.warnOfUnknown()
             try confirm(found, configuration.name)
+            var passed = GateOutcome()
+            if let folder, gate.changesState {
+                let contents = try told { () throws(RestoreError) in try recovery.contents() }
+                let state = try replaying { () throws(ReplayError) in
+                    try ScratchState(copying: contents.store, then: contents.tail, in: folder.path)
+                }
+                passed = try gate.pass(state, for: configuration.data)
+                recovery.passed = state
+                recovery.earlierTerms = passed.files
+            }
             let clock = options.clock(after: found, mayAsk: cluster == nil)
             guard !options.dryRun else {
-                return output.print(NewClusterOptions.dryReport("kho.node.recover/1", found, node: configuration.name))
+                let report = NewClusterOptions.dryReport("kho.node.recover/1", found, node: configuration.name)
+                return passed.print(report, to: output)
             }
             let bar = WorkBar("recover", total: nil, unit: "entries")
-            let outcome = try told { () throws(RestoreError) in
-                try recovery.recover(clock: clock) { bar.update(Int($0)) }
+            let outcome = try ArchiveScratch.finishing(in: folder) { () throws(CommandError) in
+                try told { () throws(RestoreError) in try recovery.recover(clock: clock) { bar.update(Int($0)) } }
             }
             bar.finish()
-            output.print(Self.report(outcome, found, configuration.name))
-            NewClusterOptions.warnOfRights()
+            passed.print(Self.report(outcome, found, configuration.name), to: output)
+            archives.adviseLogs()
             NewClusterOptions.adviseBackup(configuration)
             let others: String = found.membership.members.map(\.name).filter { $0 != configuration.name }
                 .joined(separator: ", ")
@@ -86,9 +124,6 @@ extension NodeCommand {
             let time = TimestampText.write(found.time)
             StandardStreams.note(
                 "the last entry of \(node) is \(found.last.index), of \(time); what was written later is lost")
-            StandardStreams.warn("records that were erased after that entry come back, and must be erased again")
-            // Another node may have archived, whatever this one's configuration says.
-            StandardStreams.note("if kho archive list shows an archive that ends later, restore that instead")
             let typed: String
             if let cluster {
                 typed = cluster

@@ -1,5 +1,5 @@
-import Archive
 import ArgumentParser
+import Backup
 import ClusterAdmin
 import Console
 import Core
@@ -19,14 +19,15 @@ extension NodeCommand {
                 add) and give them votes (kho member promote).
 
                 The new cluster has the backup's records, catalogue and name, but a new id, so nodes of the old \
-                cluster cannot join it. Whatever was written after the backup is lost, and agreements that were \
-                revoked after it are in force again: review them first.
+                cluster cannot join it. Whatever was written after the backup is lost.
+
+                Later erasures and withdrawals of rights are repeated, as far as an archive knows them: the one of the \
+                configuration or of --archive, and the files beside the backup.
 
                 The command first asks the backup's members. It refuses to take the place of one while others still \
                 run. A trial on a node with another name and address is allowed.
 
-                The directory of an archive is restored to its last entry, or to the moment --at. If the catalogue \
-                changed after that moment, no node can join until you have reviewed the rights.
+                The directory of an archive is restored to its last entry, or to the moment --at.
                 """)
         @OptionGroup var sealed: SealedFile
         @Option(
@@ -34,6 +35,7 @@ extension NodeCommand {
             completion: .file(extensions: ["toml"]))
         var config: String
         @OptionGroup var moment: MomentOptions
+        @OptionGroup var later: LaterArchiveOption
         @Option(
             help: ArgumentHelp(
                 "With an archive: directory for a second copy of the data (default: on the node's disk).",
@@ -48,28 +50,68 @@ extension NodeCommand {
             let configuration = try NodeConfiguration.loadForCommand(config)
             if try moment.isArchive(sealed.file) { return try await ArchiveRestoration(self, configuration).run() }
             let (file, key) = try sealed.open()
-            let restore = try told { () throws(RestoreError) in
-                // A fault of the node is told before one of the file.
-                try DirectoryRestore.cluster(of: configuration)
-                return try DirectoryRestore(configuration, StateImage(file, key: key))
+            // A fault of the node is told before one of the file.
+            _ = try told { () throws(RestoreError) in try DirectoryRestore.cluster(of: configuration) }
+            let image = try told { () throws(RestoreError) in try StateImage(file, key: key) }
+            var restore = try told { () throws(RestoreError) in try DirectoryRestore(configuration, image) }
+            let source = NewClusterSource(.backup(path: sealed.file), of: restore.former)
+            let archives = try self.archives(after: source, configuration)
+            var folder: ArchiveScratch?
+            if archives.hasLater { folder = try ArchiveScratch(ScratchPlace(scratch, restoring: configuration)) }
+            defer { folder?.remove() }
+            let gate = try NewClusterGate(archives, in: folder, force: options.force)
+            do throws(CommandError) { try await ask(restore.former, configuration) } catch {
+                throw gate.namingGaps(error)
             }
-            try await ask(restore.former, configuration)
-            output.print(
-                try carryOut(restore, configuration, WorkBar("restore", total: Int(file.bytes), unit: "bytes")))
-            StandardStreams.warn(LaterErasures.unknownToBackup)
-            NewClusterOptions.warnOfRights()
-            if let folder = configuration.archive?.folder { adviseArchive(folder, of: restore.former.id) }
-            if !options.dryRun { NewClusterOptions.adviseBackup(configuration) }
+            try gate.passGaps()
+            var outcome = GateOutcome()
+            var bar = WorkBar("restore", total: Int(file.bytes), unit: "bytes")
+            if let folder, gate.changesState {
+                let state = try copy(key: key, in: folder)
+                outcome = try gate.pass(state, for: configuration.data)
+                restore = try told { () throws(RestoreError) in
+                    try DirectoryRestore(configuration, StateImage(state, replacing: image) { folder.isInterrupted })
+                }
+                bar = WorkBar("restore", total: restore.entries, unit: "entries")
+            }
+            restore.laterMembers = gate.laterMembership?.members ?? []
+            restore.earlierTerms = outcome.files
+            let report = try ArchiveScratch.finishing(in: folder) { () throws(CommandError) in
+                try carryOut(restore, configuration, bar)
+            }
+            outcome.print(report, to: output)
+            conclude(archives, configuration)
         }
 
-        /// Warns if the node's own folder has pieces of the backup's cluster.
-        private func adviseArchive(_ folder: String, of cluster: ClusterID) {
-            guard (try? ArchiveFolder(folder).nodes(of: cluster, in: .pieces))?.isEmpty == false else { return }
-            StandardStreams.warn(
-                """
-                \(folder) has an archive of this cluster: restore that directory instead, to keep later writes and \
-                revocations
-                """)
+        /// Decrypts the backup for the gate. Its damage is told as it is without the gate.
+        private func copy(key: BackupKey, in folder: ArchiveScratch) throws(CommandError) -> ScratchState {
+            do throws(ReplayError) { return try ScratchState(backup: sealed.file, key: key, in: folder.path) } catch {
+                guard case .damaged(let fault, _) = error else { throw CommandError(error) }
+                switch fault.cause {
+                case .backup(let cause): throw NodeCommand.failure(.backup(cause), sealed, check: false)
+                case .content(let reason): throw NodeCommand.failure(.content(reason), sealed, check: false)
+                default: throw CommandError(error)
+                }
+            }
+        }
+
+        /// Lists the archives in reach, and offers one that ends later.
+        func archives(
+            after source: NewClusterSource, _ configuration: NodeConfiguration
+        ) throws(CommandError) -> ReachedArchives {
+            let found = try ReachedArchives(
+                after: source, named: later.archive, orOf: configuration, key: sealed.key,
+                ignoring: moment.ignored.ignoreErasuresOf)
+            try found.offerLaterSource(config: config, mayAsk: moment.at == nil && !options.dryRun && !options.force)
+            return found
+        }
+
+        /// The command's last words.
+        func conclude(_ archives: ReachedArchives, _ configuration: NodeConfiguration) {
+            archives.warnOfUnknown()
+            guard !options.dryRun else { return }
+            archives.adviseLogs()
+            NewClusterOptions.adviseBackup(configuration)
         }
 
         /// Throws if the old cluster's members speak against a new one.

@@ -1,0 +1,143 @@
+import Core
+
+/// Narrows a restored catalogue to a later one: afterwards nobody has a right that the later one denies, apart from
+/// rights to the fields and datasets that it has deleted.
+///
+/// Objects are matched by their codes, since the later catalogue may be another cluster's. No object is removed, and
+/// none is added that grants something, but for an administrator where no other is left.
+extension Catalogue {
+    /// Returns what the store must write; nothing if no right was wider. The level must know what is taken over.
+    package mutating func narrow(to later: Catalogue, at index: LogIndex) -> [CatalogueResult] {
+        guard !agencies.isEmpty else { return [] }
+        let old = self
+        for principal in old.principals {
+            let new = narrowed(principal, to: later)
+            if new != principal { put(new) }
+        }
+        keepAnAdministrator(of: later.administrators.isEmpty ? old : later)
+        for dataset in old.datasets {
+            guard let end = later.dataset(code: dataset.code) else { continue }
+            var new = dataset.narrowed(to: end)
+            // The owner of a dataset that was made again never had these records.
+            if end.id == dataset.id, let owner = later.agency(end.owner) { new.owner = adopt(owner) }
+            if new != dataset { put(new) }
+        }
+        for agreement in old.agreements {
+            let new = narrowed(agreement, to: later)
+            if new != agreement { put(new) }
+        }
+        for issuer in old.issuers { put(narrowed(issuer, to: later)) }
+        for end in later.revocations where end.before > (revokedBefore[end.name] ?? .min) {
+            let id = revocation(of: end.name.description)?.id ?? RevocationID(nextID)
+            put(Revocation(id: id, name: end.name, before: end.before))
+        }
+        narrowRules(to: later.rules)
+        rememberWithdrawals(of: later)
+        let all = changedObjects(since: old) + changedWithdrawals(since: old)
+        if !all.isEmpty { changed(at: index) }
+        return all
+    }
+
+    private var administrators: [Principal] { principals.filter { $0.role == .administrator && $0.active } }
+
+    private func narrowed(_ old: Principal, to later: Catalogue) -> Principal {
+        var new = old
+        guard let end = later.principal(path: path(of: old.id)), end.role == old.role else {
+            new.active = false
+            return new
+        }
+        new.active = old.active && end.active
+        new.steward = old.steward && end.steward
+        // A condition on a missing attribute holds for no record, so a new attribute is a grant.
+        new.attributes = old.attributes.compactMap { own in end.attributes.first { $0.name == own.name } }
+        new.identities = old.identities.filter { own in
+            let same = issuer(own.issuer).flatMap { later.issuer(code: $0.code) }
+            return end.identities.contains { $0.issuer == same?.id && $0.value.utf8.elementsEqual(own.value.utf8) }
+        }
+        return new
+    }
+
+    /// Takes over the other catalogue's administrators, if none is active here.
+    private mutating func keepAnAdministrator(of other: Catalogue) {
+        guard administrators.isEmpty else { return }
+        for administrator in other.administrators {
+            guard let theirs = other.agency(administrator.agency) else { continue }
+            var new = administrator
+            new.agency = adopt(theirs)
+            new.id = principal(agency: new.agency, code: new.code)?.id ?? PrincipalID(nextID)
+            new.identities = []
+            put(new)
+            withdrawals[Withdrawal.name(.principal, path(of: new.id))] = nil
+        }
+    }
+
+    /// The agency with the code of another catalogue's, which is made if it is missing.
+    private mutating func adopt(_ other: Agency) -> AgencyID {
+        if let own = agency(code: other.code) { return own.id }
+        let new = Agency(id: AgencyID(nextID), code: other.code, name: other.name)
+        put(new)
+        return new.id
+    }
+
+    private mutating func narrowRules(to end: Rules?) {
+        let unnamed = (end?.unnamed ?? []).filter { agency(code: $0) != nil }
+        guard rules != nil || !unnamed.isEmpty else { return }
+        var new = rules ?? Rules(id: RulesID(nextID), code: end?.code ?? "")
+        new.publish.removeAll { end?.publish.contains($0) != true }
+        let both = Set(new.unnamed + unnamed).sorted()
+        new.unnamed = both.count <= Limits.unnamedAgencies ? both : unnamed
+        put(new)
+    }
+
+    /// Remembers what was made and withdrawn later, so that applying its file again does not put it in force.
+    private mutating func rememberWithdrawals(of later: Catalogue) {
+        guard level.keepsWithdrawals else { return }
+        var taken = later.withdrawals.values.sorted { $0.number < $1.number }
+        taken += later.agreements.filter { $0.state != .approved && $0.state != .proposed }.map { Withdrawal($0) }
+        for principal in later.principals where !principal.active {
+            taken.append(Withdrawal(number: 0, kind: .principal, code: later.path(of: principal.id)))
+        }
+        taken += later.issuers.filter { !$0.active }.map { Withdrawal(number: 0, kind: .issuer, code: $0.code) }
+        for var withdrawal in taken where withdrawals.count < Withdrawal.countMax {
+            guard withdrawals[withdrawal.name] == nil, document(of: withdrawal.kind, code: withdrawal.code) == nil
+            else { continue }
+            withdrawal.number = takeNumber()
+            withdrawals[withdrawal.name] = withdrawal
+        }
+    }
+
+    // MARK: What the store writes
+
+    private func changedObjects(since old: Catalogue) -> [CatalogueResult] {
+        var all = Self.results(agencies, since: old.agencies) { $0.code }
+        all += Self.results(principals, since: old.principals) { path(of: $0.id) }
+        all += Self.results(datasets, since: old.datasets) { $0.code }
+        all += Self.results(agreements, since: old.agreements) { $0.code }
+        all += Self.results(issuers, since: old.issuers) { $0.code }
+        all += Self.results(revocations, since: old.revocations) { $0.name.description }
+        all += Self.results([rules].compactMap { $0 }, since: [old.rules].compactMap { $0 }) { $0.code }
+        return all
+    }
+
+    /// No object was removed, so each has kept its position.
+    private static func results<Object: CatalogueObject>(
+        _ objects: [Object], since old: [Object], code: (Object) -> String
+    ) -> [CatalogueResult] {
+        objects.indices.filter { $0 >= old.count || old[$0] != objects[$0] }.map { position in
+            let object = objects[position]
+            return CatalogueResult(
+                effect: position < old.count ? .updated : .created, kind: Object.kind, code: code(object),
+                stored: (key(Object.kind, object.number), object.encoded()))
+        }
+    }
+
+    private func changedWithdrawals(since old: Catalogue) -> [CatalogueResult] {
+        guard withdrawals != old.withdrawals else { return [] }
+        let added = withdrawals.values.filter { old.withdrawals[$0.name] == nil }.sorted { $0.number < $1.number }
+        let gone = old.withdrawals.values.filter { withdrawals[$0.name] == nil }.sorted { $0.number < $1.number }
+        var result = CatalogueResult(effect: .updated, kind: .agreement, code: "", stored: nil)
+        result.removed = gone.map(\.key)
+        result.withdrawn = added.map { (key: $0.key, value: $0.encoded()) }
+        return [result]
+    }
+}
