@@ -63,18 +63,19 @@ extension ProcessTests {
         }
     }
 
-    @Test func afterARestorationToAnEarlierMomentNoNodeJoinsUnreviewed() async throws {
+    @Test func aRestorationToAnEarlierMomentRepeatsLaterWithdrawals() async throws {
         let site: LostSite = try LostSite()
         defer { site.small.end() }
         let cluster: LocalCluster = site.small.cluster
         for words in [[], ["--at", "35"]] {
             let output: String = try site.expect(0, site.restore + words + ["-o", "json"], says: "log index 50")
             #expect(try JSONReader.document(Array(output.utf8), file: "output")["review"] == .null)
-            #expect(!Files.exists(site.data + "/later"))
+            #expect(!Files.exists(site.data + "/before"))
             FileAccess.removeTree(site.data)
         }
         try site.expect(
-            0, site.restore + ["--at", "25"], says: "approved→revoked", "+ pause", "certificates issued before")
+            0, site.restore + ["--at", "25"], says: "approved→suspended", "+ pause", "certificates issued before",
+            "kho agreement approve tt-1")
         try site.expect(64, site.restore, says: "already exists")
         try cluster.startAll()
         try await site.small.succeed(["agreement", "list"])
@@ -82,14 +83,43 @@ extension ProcessTests {
             (try? Files.text(cluster.nodes[1].logFile))?.contains("ready") == true
         }
         let add: [String] = ["member", "add", "--learner", cluster.nodes[1].adminAddress]
-        try site.expect(1, add, says: site.data + "/later", "--rights-reviewed")
-        try site.expect(1, ["node", "backup", "n1", site.small.folder + "/early.kho"], says: "review the rights")
-        let files: [String] = Files.names(in: site.data + "/later").filter { $0.hasSuffix(".yaml") }
-        try site.expect(2, ["diff", "--all", "-f"] + files.map { "\(site.data)/later/\($0)" }, says: "tt-1")
-        try await site.small.succeed(add + ["--rights-reviewed"])
-        #expect(!Files.exists(site.data + "/later"))
+        try await site.small.succeed(add)
         #expect(try await site.small.succeed(["count", "houses"], as: "owner").contains("15"))
-        #expect(try cluster.run(["audit"]).output.contains("member add --rights-reviewed"))
+        #expect(try await site.small.succeed(["agreement", "list", "-o", "csv"]).contains("suspended"))
+        #expect(Files.exists(site.data + "/before/changes.txt"))
+    }
+
+    @Test func theCommandsOfTheGateTakeItsChangesBack() async throws {
+        let site: LostSite = try LostSite()
+        defer { site.small.end() }
+        let field: Document = ["name": "name", "sensitivity": "personal"]
+        try site.archive.change(.dataset, ["code": "houses", "fields": [field], "keySensitivity": "personal"])
+        try site.archive.change(.principal, ["code": "sys", "agency": "b"], verb: .deactivate)
+        try site.archive.piece(51...52)
+        let output: String = try site.expect(0, site.restore + ["--at", "25", "-o", "json"])
+        let report: Document = try JSONReader.document(Array(output.utf8), file: "output")
+        let rows: [Document] = report["repeatedChanges"]?.array ?? []
+        let commands: [Substring] = rows.flatMap { ($0["command"]?.string ?? "").split(separator: " && ") }
+        #expect(commands.count == 4)
+        try site.small.cluster.start("n1")
+        for command in commands {
+            try await site.small.succeed(command.split(separator: " ").dropFirst().map { String($0) })
+        }
+        let shown: String = try await site.small.succeed(["dataset", "show", "houses", "-o", "yaml"])
+        #expect(!shown.contains("personal"))
+        #expect(try await site.small.succeed(["agreement", "list", "-o", "csv"]).contains("approved"))
+    }
+
+    @Test func anEndThatIsNotedAndMissingIsAGap() async throws {
+        let site: LostSite = try LostSite()
+        defer { site.small.end() }
+        try site.archive.noteEnds()
+        unlink(site.pieces[3])
+        for words in [site.restore, site.extract + ["houses"]] {
+            try site.expect(2, words, says: site.pieces[3], "--force")
+        }
+        site.expectNoChange()
+        try site.expect(0, site.restore + ["--force"], says: site.pieces[3])
     }
 
     /// The piece arrives only once the command says that it waits.
@@ -152,14 +182,14 @@ extension ProcessTests {
             ])
         FileAccess.removeTree(site.data)
         truncate(piece, off_t(try FileAccess.bytes(piece).count - 1))
-        for words in [site.restore, site.extract + ["houses"]] {
+        for (words, warning) in [(site.restore, "knows nothing after"), (site.extract + ["houses"], "knows no later")] {
             try site.expect(2, words + ["--at", "35"], says: piece, "--force")
-            try site.expect(0, words.map { $0 == site.archive.folder ? backup : $0 }, says: "knows no later erasures")
+            try site.expect(0, words.map { $0 == site.archive.folder ? backup : $0 }, says: warning)
         }
         try site.expect(0, site.extract + ["houses", "--at", "35", "--force"], says: "may hide erasures")
     }
 
-    @Test func aLostHistoryIsRestoredOnlyByForceAndReviewed() async throws {
+    @Test func aLostHistoryIsRestoredOnlyByForce() async throws {
         let site: LostSite = try LostSite()
         defer { site.small.end() }
         let writes: [String] =
@@ -171,20 +201,27 @@ extension ProcessTests {
             try site.expect(2, words, says: "the cluster has lost")
         }
         site.expectNoChange()
-        try site.expect(0, site.restore + ["--force"], says: "--rights-reviewed")
+        try site.expect(0, site.restore + ["--force"], says: "the cluster has lost")
     }
 
-    @Test func theRightsOfALaterClusterNeedAReview() async throws {
+    @Test(arguments: [false, true]) func theRightsOfALaterClusterCount(isConcurrent: Bool) async throws {
         let site: LostSite = try LostSite(), later: TestArchive = try .init(name: "small", beside: site.archive)
         defer { site.small.end() }
+        if isConcurrent { try later.backUp() }
         later.now = site.archive.now
         try later.fill(through: 20)
-        try later.piece(15...20)
+        try later.change(.principal, ["code": "sys", "agency": "a"], verb: .deactivate)
+        try later.piece(15...21)
         let restore: [String] = site.restore + ["--cluster-id", "\(site.archive.cluster)"]
-        try site.expect(0, restore, says: "were not compared", "--rights-reviewed")
-        FileAccess.removeTree(site.data)
+        try site.expect(2, restore, says: "cannot be replayed", "--force")
+        try later.piece(8...14)
         try later.backUp()
-        try site.expect(0, restore, says: "lacks these later changes", "--rights-reviewed")
+        if isConcurrent { try site.expect(2, restore, says: "may be a trial", "--ignore-erasures-of \(later.cluster)") }
+        site.expectNoChange()
+        try site.expect(0, restore + (isConcurrent ? ["--force"] : []), says: "kho principal activate a/sys")
+        FileAccess.removeTree(site.data)
+        try site.expect(0, restore + ["--ignore-erasures-of", "\(later.cluster)"])
+        #expect(!Files.exists(site.data + "/before"))
     }
 
     @Test func aFaultOfAnArchiveIsNamedAndChangesNothing() async throws {
@@ -219,8 +256,7 @@ extension ProcessTests {
         try site.expect(2, site.restore, says: "gap", "--at 30")
         try site.expect(2, site.restore + ["--at", "30"], says: "gap", "--force")
         site.expectNoChange()
-        // What the gap hides needs a review too.
-        try site.expect(0, site.restore + ["--at", "30", "--force"], says: "--rights-reviewed")
+        try site.expect(0, site.restore + ["--at", "30", "--force"], says: "may hide erasures and revoked rights")
     }
 
     @Test func aRefusedRestorationNamesAllThatForceWouldPass() async throws {

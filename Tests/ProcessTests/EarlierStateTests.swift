@@ -48,7 +48,7 @@ import Testing
                 "--context", "owner"))
         try user.expect(user.run("stop", user.path))
         let recovery = try user.run("node", "recover", "--config", user.path + "/n1.toml", "--cluster", "local")
-        #expect(["erased after that entry come back", "kho archive list"].allSatisfy(recovery.errors.contains))
+        #expect(["erased since come back", "in force again"].allSatisfy(recovery.errors.contains))
         #expect(recovery.errors.contains("keep the audit files of q1:"))
         try #require(rename(data, data + ".old") == 0)
         try user.expect(user.start())

@@ -52,6 +52,16 @@ import Testing
         #expect(result.status == 0, "\(result.output.suffix(4_000))\(result.errors.suffix(2_000))")
     }
 
+    /// The review that the release has left pending is ended by its `data.commands`.
+    @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
+    func theArchiveAndTheBackupsOfAReleasePassTheGate() throws {
+        let scratch = try TemporaryFolder(prefix: "kho-released")
+        defer { scratch.remove() }
+        let result = try ChildProcess.run(
+            ReleasedData.folder + "/gate", [try BuiltPrograms.folder, scratch.path], timeoutMilliseconds: 240_000)
+        #expect(result.status == 0, "\(result.output.suffix(4_000))\(result.errors.suffix(2_000))")
+    }
+
     /// Wrong results that later releases have corrected. The first said nothing of the field that the file deletes with
     /// its values; now a node is asked, and refuses the file. The others refused an order that is now sorted.
     private static let corrected: Set<String> = [

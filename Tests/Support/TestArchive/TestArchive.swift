@@ -184,6 +184,14 @@ package final class TestArchive {
         try LostEnd(index: last).write(to: PieceStore(.init(folder: folder), origin: origin, key: key))
     }
 
+    /// Notes the present ends of n1's pieces, as that node does.
+    package func noteEnds() throws {
+        let origin: PieceOrigin = .init(cluster: cluster, clusterName: name, node: "n1")
+        let series: PieceSeries = ArchiveFolder(folder).series(of: "n1", cluster: cluster, in: .pieces)
+        let ends: SeriesEnds = .init(keepDays: 30, pieces: try [series.first(), series.last()].compactMap { $0 })
+        try ends.write(in: .pieces, to: PieceStore(.init(folder: folder), origin: origin, key: key))
+    }
+
     /// This cluster, as the folder has it now.
     package func archived() throws(ReplayError) -> ArchivedCluster {
         try ArchiveInventory(folder: folder, key: key).cluster(id: cluster)

@@ -1,0 +1,121 @@
+import Catalogue
+import Core
+import Glibc
+import Replay
+import Store
+import TestArchive
+import TestSeed
+import Testing
+
+/// What followed the data of a new cluster is repeated in it.
+@Suite struct RestoreGateTests {
+    private static let agreement: Document = [
+        "code": "tt-1", "dataset": "houses", "consumer": "b/sys", "actions": ["get"], "fields": ["name"],
+        "purpose": "tests",
+    ]
+
+    private func gate(
+        after index: LogIndex, of archive: TestArchive, among clusters: [ArchivedCluster]? = nil
+    ) throws -> RestoreGate {
+        let all = try clusters ?? ArchiveInventory(folder: archive.folder, key: archive.key).clusters
+        let time = archive.log.first { $0.index == index }?.time
+        return try RestoreGate(after: index, at: time, of: archive.cluster, among: all, in: archive.scratch)
+    }
+
+    /// As the commands do, it passes the gate only if that can change something.
+    private func violations(in state: ScratchState, of history: RandomHistory, seeing clusters: [ArchivedCluster]?)
+        throws -> [String]
+    {
+        let moment = state.store.applied.position.index
+        let gate = try gate(after: moment, of: history.archive, among: clusters)
+        if gate.changesState { _ = try gate.pass(state) }
+        return try history.violations(in: state.store, from: moment)
+    }
+
+    /// A replay, a backup, and a node's state with the entries that follow it.
+    private func violations(seed: UInt64, seeing clusters: [ArchivedCluster]? = nil) throws -> [String] {
+        let history = try RandomHistory(seed: seed)
+        let archive = history.archive
+        var all = try violations(in: archive.replay(to: .index(history.moment())).state, of: history, seeing: clusters)
+        let first = try ScratchState(backup: history.backups[0].path, key: archive.key, in: archive.scratch)
+        let last = history.moment()
+        let tail = archive.log.filter { $0.index > history.backups[0].index && $0.index <= last }
+        let survivor = try ScratchState(copying: first.store, then: tail, in: archive.scratch)
+        for state in [first, survivor] { all += try violations(in: state, of: history, seeing: clusters) }
+        return all
+    }
+
+    @Test(arguments: 0..<8) func noRightIsWiderAndNoErasedRecordIsBack(round: Int) throws {
+        #expect(try violations(seed: TestSeed.value(round: round)) == [])
+    }
+
+    @Test func withTheArchiveOutOfReachBothHappen() throws {
+        let found = try violations(seed: 1, seeing: []) + violations(seed: 2, seeing: [])
+        #expect(found.contains { $0.hasPrefix("wider") })
+        #expect(found.contains { $0.hasPrefix("back") })
+        #expect(!found.contains { $0.hasPrefix("lost") })
+    }
+
+    @Test func theEndItselfPassesUnchanged() throws {
+        var catalogue = try RandomHistory(seed: TestSeed.value).archive.catalogue
+        let end = catalogue
+        let results = catalogue.narrow(to: end, at: end.policyIndex.next)
+        #expect(results.isEmpty)
+    }
+
+    @Test func aNarrowingOfAHigherLevelRaisesTheLevel() throws {
+        let archive = try TestArchive(level: .completedDocuments)
+        try archive.change(.agreement, Self.agreement)
+        let moment = archive.last
+        try archive.raise(to: .newest)
+        try archive.change(.agreement, ["code": "tt-1", "recordsADay": .int(5)])
+        try archive.piece(1...archive.last.rawValue)
+        let passage = try gate(after: moment, of: archive).pass(archive.replay(to: .index(moment)).state)
+        #expect(passage.after.level == .three)
+        #expect(passage.after.agreement(code: "tt-1")?.recordsADay == 5)
+    }
+
+    @Test func changesThatNoReplayReachesAreReported() throws {
+        let archive = try TestArchive.forty()
+        try archive.piece(11...20)
+        try archive.piece(31...40)
+        #expect(try gate(after: LogIndex(15), of: archive).continuations.map(\.hidesChanges) == [false])
+        try archive.change(.principal, ["agency": "b", "code": "sys"], verb: .deactivate)
+        try archive.piece(41...41)
+        #expect(try gate(after: LogIndex(15), of: archive).continuations.map(\.hidesChanges) == [true])
+    }
+
+    @Test func twoFoldersAreOneArchive() throws {
+        let archive = try TestArchive.forty()
+        let early = try archive.piece(11...30)
+        var reach = ArchiveReach()
+        reach.add(try ArchiveInventory(folder: archive.folder, key: archive.key))
+        try archive.piece(31...40)
+        rename(early, early + ".away")
+        let late = try ArchiveInventory(folder: archive.folder, key: archive.key)
+        rename(early + ".away", early)
+        #expect(late.clusters.map(\.gaps.count) == [1])
+        reach.add(late)
+        #expect(reach.clusters.map(\.gaps.count) == [0])
+        #expect(reach.clusters.map(\.end.index) == [LogIndex(40)])
+    }
+
+    @Test func theEntriesOfADeposedLeaderAreFound() throws {
+        let archive = try TestArchive.forty()
+        try archive.piece(11...40)
+        var tail = archive.log[19..<25].map { LogPosition(index: $0.index, term: $0.term) }
+        #expect(try archive.archived().firstReplaced(among: tail) == nil)
+        tail[3] = LogPosition(index: tail[3].index, term: Term(0))
+        #expect(try archive.archived().firstReplaced(among: tail) == LogIndex(23))
+    }
+
+    @Test func aNoteNamesTheLastPiece() throws {
+        let archive = try TestArchive.forty()
+        try archive.piece(11...30)
+        let last = try archive.piece(31...40)
+        try archive.noteEnds()
+        unlink(last)
+        #expect(NotedEnd.all(in: archive.folder).map(\.path) == [last])
+        #expect(NotedEnd.all(in: archive.folder).map(\.last) == [LogIndex(40)])
+    }
+}
