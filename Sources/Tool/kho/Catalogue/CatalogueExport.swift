@@ -89,14 +89,6 @@ struct CatalogueFolder {
         return mark(of: body) + body
     }
 
-    /// The files that an export of this catalogue writes.
-    static func files(of catalogue: WholeCatalogue) -> [(name: String, bytes: [UInt8])] {
-        ObjectKind.allCases.compactMap { kind in
-            let documents: [Document] = catalogue.documents(of: kind)
-            return documents.isEmpty ? nil : ("\(kind.plural).yaml", bytes(of: documents))
-        }
-    }
-
     /// Whether the file is as an export wrote it.
     private static func isExported(_ file: String) -> Bool {
         guard Paths.hasContents(file), let bytes = try? FileAccess.bytes(file),
