@@ -6,7 +6,8 @@ import Replay
 
 /// The entries from one moment through another. A time includes all entries that have it.
 package struct WritePeriod: Sendable {
-    let since: Moment
+    /// The first write.
+    package let since: Moment
     let until: Moment
 
     /// Both bounds are included.

@@ -74,7 +74,8 @@ package struct ArchivedCluster: Sendable {
             return try last > known || fork == nil && LostEnd(of: series).map { last <= $0.index } == true
         }
         // The whole listing reports a folder that cannot be read.
-        return hasGrown == false ? nil : try ArchiveInventory(folder: folder, key: key).cluster(id: id)
+        guard hasGrown != false else { return nil }
+        return try ArchiveInventory(folder: folder, key: key, adding: backups).cluster(id: id)
     }
 
     /// The first frame of the first of these pieces that has a sound one. Only a few are tried.

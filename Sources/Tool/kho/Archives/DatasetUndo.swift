@@ -66,7 +66,7 @@ struct DatasetUndo: AsyncParsableCommand {
         let access: ClusterAccess = .init(reach: reach, contextName: context.context, timeout: timeout)
         let place: ArchivePlace = try ArchivePlace(folder: archive, key: key.path, settings: access.settings)
         try ProtectedFiles.check(rejects, inputs: [place.key], settings: access.settings())
-        let inventory: ArchiveInventory = try ArchiveOptions.inventory(of: place.folder, key: place.key)
+        let inventory = try ArchiveOptions.inventory(of: place.folder, key: place.key, reaching: period?.since ?? .end)
         let scratch: ArchiveScratch = try space.make(for: inventory.clusters)
         defer { scratch.remove() }
         let client: KhoClient = try await access.client(toWrite: true, waitsForLeader: true)

@@ -40,7 +40,7 @@ struct MomentOptions: ParsableArguments {
         let id: ClusterID? = try choice.id()
         LiveArchive.waitForOpenPieces(in: sealed.file)
         let notedEnds: [NotedEnd] = NotedEnd.all(in: sealed.file)
-        let inventory: ArchiveInventory = try ArchiveOptions.inventory(of: sealed.file, key: sealed.key)
+        let inventory = try ArchiveOptions.inventory(of: sealed.file, key: sealed.key, reaching: moment)
         let found: FoundMoment = try replaying(option: "--at") { () throws(ReplayError) in
             let cluster: ArchivedCluster = try inventory.cluster(
                 id: id, named: id == nil ? name : nil, covering: moment)
