@@ -101,7 +101,7 @@ extension NodeCommand {
                 recovery.passed = state
                 recovery.earlierTerms = passed.files
             }
-            let clock = options.clock(after: found, mayAsk: cluster == nil)
+            let clock = options.clock(after: found)
             guard !options.dryRun else {
                 let report = NewClusterOptions.dryReport("kho.node.recover/1", found, node: configuration.name)
                 return passed.print(report, to: output)
@@ -111,6 +111,7 @@ extension NodeCommand {
                 try told { () throws(RestoreError) in try recovery.recover(clock: clock) { bar.update(Int($0)) } }
             }
             bar.finish()
+            try options.noteTime(for: configuration)
             passed.print(Self.report(outcome, found, configuration.name), to: output)
             archives.adviseLogs()
             NewClusterOptions.adviseBackup(configuration)

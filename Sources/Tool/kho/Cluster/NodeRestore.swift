@@ -126,7 +126,7 @@ extension NodeCommand {
             _ restore: DirectoryRestore, _ configuration: NodeConfiguration, _ bar: WorkBar
         ) throws(CommandError) -> Report {
             let (former, name) = (restore.former, configuration.name)
-            let clock = options.clock(after: former, mayAsk: false, expectsGap: true)
+            let clock = options.clock(after: former, expectsGap: true)
             if !restore.level.logsDisclosures {
                 StandardStreams.warn(
                     "this backup is of level \(restore.level.description), which logs no reads of personal data")
@@ -141,6 +141,7 @@ extension NodeCommand {
                 try restore.restore(clock: clock) { bar.update(Int($0)) }
             }
             bar.finish()
+            try options.noteTime(for: configuration)
             let (index, time) = (outcome.founding.position.index, outcome.founding.time)
             let more: [Document.Member] = [
                 .init("name", .string(name)), .init("data", .string(configuration.data)),
