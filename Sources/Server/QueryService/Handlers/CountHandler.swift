@@ -25,9 +25,6 @@ struct CountState {
     /// While it counts entries: how far it is, and the snapshot that it keeps.
     fileprivate var entries: (count: EntryCount, view: KeptViews.Slot)?
     fileprivate var progress = SearchProgress()
-    /// Entries gave a total of 1, and the records are counted to find its key. No stretch of time ends that: the token
-    /// would tell the total before the record is logged, and each continuation would be charged.
-    fileprivate var isRecount: Bool = false
 }
 
 /// Answers COUNT step by step: by the entries of an index where they decide it, otherwise by records in key order.
@@ -101,11 +98,6 @@ struct CountHandler {
         } else if state.entries != nil {
             outcome = try stepEntries(&state, step)
         }
-        // The log names the only record of a count, and a tally of entries has no key.
-        if case let .complete(whole) = outcome, whole.records == 1, state.permit?.isLogged == true {
-            outcome = .abandoned
-            state.isRecount = true
-        }
         if case .abandoned = outcome, state.entries.take() != nil { state.basis = nil }
         state.basis = exchange.basis.older(of: state.basis)
         switch outcome {
@@ -117,7 +109,7 @@ struct CountHandler {
         step.note(search, &state.progress, since: began, view)
         guard !end.isComplete, let last = end.lastKey else { return (tally, nil) }
         (state.position, state.tally) = (fits ? .after(last) : .at(last), tally)
-        if fits, state.isRecount || !step.isTimeOver(since: state.began, state.basis, state.progress) { return nil }
+        if fits, !step.isTimeOver(since: state.began, state.basis, state.progress) { return nil }
         return (tally, state.position)
     }
 
@@ -164,7 +156,7 @@ struct CountHandler {
         _ fresh: EntryCount, _ state: inout CountState, _ view: borrowing ReadView
     ) throws(StoreError) -> EntryOutcome {
         var count = fresh
-        switch try advance(&count, in: view) {
+        switch try advance(&count, for: state.permit, in: view) {
         case .complete: return .complete(count.tally)
         case .tooManyGroups: return count.tally.hasTooManyValues ? .complete(count.tally) : .abandoned
         case .more: break
@@ -186,9 +178,10 @@ struct CountHandler {
         var (count, outcome) = (earlier, EntryOutcome.abandoned)
         // Another plan of the same policy: a term has begun or ended.
         if let kept = slot.view, count.isBy(step.plan), !step.isTooOld(state.basis) {
+            let permit = state.permit
             let progress = try kept.withReadView { view throws(StoreError) in
                 view.pace(by: exchange.loop.pacer)
-                return try advance(&count, in: view)
+                return try advance(&count, for: permit, in: view)
             }
             if progress == .more {
                 state.entries = (count, slot)
@@ -202,9 +195,16 @@ struct CountHandler {
 
     /// Entries are answered only as a whole, so the rest of a paused step does not matter.
     private func advance(
-        _ count: inout EntryCount, in view: borrowing ReadView
+        _ count: inout EntryCount, for permit: CountPermit?, in view: borrowing ReadView
     ) throws(StoreError) -> EntryCount.Progress {
         defer { _ = exchange.loop.endStep() }
-        return try count.step(in: view, examinedMax: exchange.loop.beginStep(resuming: nil))
+        let progress = try count.step(in: view, examinedMax: exchange.loop.beginStep(resuming: nil))
+        if progress == .complete, count.tally.records == 1, let permit, permit.isLogged {
+            try count.visitFirst(in: view) { key, record in
+                permit.noteFirst(record, key: key)
+                return true
+            }
+        }
+        return progress
     }
 }
