@@ -97,10 +97,9 @@ let product: [Target] = [
     module(
         "Sources/Tool/ClusterAdmin",
         uses: [
-            "Authority", "Console", "Inference", "Reports", "Localization", "Tabular", "NodeFiles", "Disclosures",
-            "Store",
-            "AdminClient", "AdminWire", "KhoClient", "Wire", "Access", "Catalogue", "Records", "Volumes",
-            "Configuration", "Cryptography", "JSON", "Core",
+            "Authority", "Console", "Inference", "Reports", "Localization", "Tabular", "NodeFiles", "Admission",
+            "Disclosures", "Store", "AdminClient", "AdminWire", "KhoClient", "Wire", "Access", "Catalogue", "Records",
+            "Volumes", "Configuration", "Cryptography", "JSON", "Core",
         ], settings: unoptimized),
     module(
         "Sources/Tool/Authority",
@@ -154,9 +153,9 @@ let product: [Target] = [
     module(
         "Sources/Server/AdminService",
         uses: [
-            "NodeFiles", "QueryService", "Stewardship", "Replica", "Backup", "Disclosures", "Store", "AdminWire",
-            "Wire", "ServerSockets", "Transport", "Tokens", "Access", "Catalogue", "Records", "Cryptography", "Threads",
-            "Core", "CKhoPlatform", log, nio, tls,
+            "NodeFiles", "QueryService", "Stewardship", "Admission", "Replica", "Backup", "Disclosures", "Store",
+            "AdminWire", "Wire", "ServerSockets", "Transport", "Tokens", "Access", "Catalogue", "Records",
+            "Cryptography", "Threads", "Core", "CKhoPlatform", log, nio, tls,
         ], settings: unoptimized),
     module(
         "Sources/Server/NodeFiles",
@@ -328,9 +327,9 @@ let testTargets: [Target] = [
         "Tests/ProcessTests",
         uses: [
             "kho", "Demo", "Standalone", "Inquiries", "ClusterAdmin", "Authority", "Console", "DemoData", "kho-http",
-            "Imports", "Inference", "Localization", "Tabular", "khod", "NodeFiles", "Archive", "Store", "AdminClient",
-            "AdminWire", "KhoClient", "Wire", "Transport", "Catalogue", "Records", "Cryptography", "JSON", "Core",
-            "Faults", "Harness", "TestArchive", "TestTLS", "TestSupport", "TestSeed",
+            "Imports", "Inference", "Localization", "Tabular", "khod", "NodeFiles", "Admission", "Archive", "Store",
+            "AdminClient", "AdminWire", "KhoClient", "Wire", "Transport", "Catalogue", "Records", "Cryptography",
+            "JSON", "Core", "Faults", "Harness", "TestArchive", "TestTLS", "TestSupport", "TestSeed",
         ]),
     tests(
         "Tests/ManualTests",
@@ -413,9 +412,9 @@ let testTargets: [Target] = [
     tests(
         "Tests/Server/NodeTests",
         uses: [
-            "HTTPGateway", "Node", "AdminService", "NodeFiles", "QueryService", "Reads", "Replica", "Raft", "Archive",
-            "Backup", "Disclosures", "SegmentLog", "Store", "AdminWire", "Wire", "Transport", "Tokens", "Catalogue",
-            "Records", "Volumes", "Configuration", "Cryptography", "Threads", "Core", "Harness", "TestTLS",
+            "HTTPGateway", "Node", "AdminService", "NodeFiles", "QueryService", "Reads", "Admission", "Replica", "Raft",
+            "Archive", "Backup", "Disclosures", "SegmentLog", "Store", "AdminWire", "Wire", "Transport", "Tokens",
+            "Catalogue", "Records", "Volumes", "Configuration", "Cryptography", "Threads", "Core", "Harness", "TestTLS",
             "TestSupport", log, nio, nioEmbedded,
         ]),
     tests(
@@ -512,7 +511,9 @@ let testTargets: [Target] = [
         "Tests/Cluster/FaultTests",
         uses: ["AdminWire", "KhoClient", "Configuration", "Core", "Scenarios", "Faults", "Checks", "Harness"]),
     tests("Tests/Cluster/ChecksTests", uses: ["Core", "Checks"]),
-    tests("Tests/Simulator/SimulatorTests", uses: ["Replica", "Core", "kho-sim", "Simulation", "TestSeed"]),
+    tests(
+        "Tests/Simulator/SimulatorTests",
+        uses: ["Admission", "Replica", "Core", "kho-sim", "Simulation", "TestSeed"]),
     tests("Tests/Simulator/SearchTests", uses: ["Search"]),
 ]
 

@@ -32,6 +32,7 @@ final class ReplicaStack: AdministeredStack {
     let disclosures: DisclosureLog
     let disclosureUpkeep: DisclosureUpkeep
     let gaps: GapLedger
+    let fences: FenceKeeper
     private let jumps: JumpKeeper
     private let indexBuilder: IndexBuilder
     let rescan = RescanJob()
@@ -96,8 +97,10 @@ final class ReplicaStack: AdministeredStack {
         let admission = PeerAdmission(
             node: place.node, incarnation: identity.incarnation, met: try MetStarts.open(in: directory), knownLevel: configuration.knownLevel,
             advertised: .init(peer: told.peer, admin: told.admin, client: told.client ?? ""), configured: configuration.peers)
+        fences = try FenceKeeper(
+            directory: directory, cluster: place.cluster, store: store, tls: tls, audit: audit, logger: logger)
         adapter = PeerAdapter(
-            admission, level: { store.level }, save: { met in
+            admission, fences: fences, level: { store.level }, save: { met in
                 do throws(NodeError) { try Self.save(met, in: directory, reserve) } catch { failed(error) }
             }
         ) { hello, name, reason in
@@ -225,6 +228,8 @@ final class ReplicaStack: AdministeredStack {
         disclosureUpkeep.start()
         gaps.start()
         rewrites.start()
+        let others = replica.membership.members.map(\.id).filter { $0 != place.node }
+        await fences.start(query: query, others: others) { [adapter] in adapter.sendToAll($0) }
         if let query, let address = configuration.listen.client {
             guard let listen = Endpoint(address) else { throw .listen(service: "clients", address: address, reason: "not host:port") }
             await disclosureUpkeep.timekeeper.settle()
@@ -236,6 +241,7 @@ final class ReplicaStack: AdministeredStack {
 
     /// Clients first, then the disclosure log, the archive, the replica with a last checkpoint, and the peers.
     func stop() async {
+        await fences.stop()
         await indexBuilder.stop()
         await query?.stop()
         queryAudit?.end()

@@ -36,7 +36,7 @@ struct DirectoryOwner {
         let directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard directory >= 0 else { throw .file(FileError(operation: "open", path: path, code: errno)) }
         defer { close(directory) }
-        for name in ["lock", "identity", "identity.new", "state", "log", GapFile.name, EarlierTerms.name] {
+        for name in ["lock", "identity", "identity.new", "state", "log", "fences", GapFile.name, EarlierTerms.name] {
             try giveTree(name, in: directory, shown: path + "/" + name)
         }
         try give(".", in: directory, shown: path)

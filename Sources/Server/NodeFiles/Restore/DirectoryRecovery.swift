@@ -1,3 +1,4 @@
+import Admission
 import Core
 import Glibc
 import Replay
@@ -196,6 +197,9 @@ package struct DirectoryRecovery {
             made = (founding, datasets, image.header)
         } catch { throw RestoreError(error, writingTo: data) }
         try GapFile(directory: data, node: configuration.name).noteRestoration(of: made.old, members: members)
+        do throws(NodeError) { try FenceLedger.notePredecessor(old.cluster, members: members, in: data) } catch {
+            throw .node(error)
+        }
         try EarlierTerms(directory: data).write(earlierTerms)
         return (made.founding, made.datasets)
     }

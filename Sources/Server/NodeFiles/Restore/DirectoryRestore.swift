@@ -1,3 +1,4 @@
+import Admission
 import Backup
 import Core
 import Glibc
@@ -141,10 +142,13 @@ package final class DirectoryRestore {
             try GapFile(directory: data, node: configuration.name)
                 .noteRestoration(of: header, members: members + laterMembers.filter { !members.contains($0) })
             try EarlierTerms(directory: data).write(earlierTerms)
+            do throws(NodeError) {
+                try FenceLedger.notePredecessor(former.id, members: former.membership.members, in: data)
+            } catch { throw .node(error) }
             do throws(NodeError) { try voter.identity(clusterName: former.name).save(in: data) } catch { throw .node(error) }
             return Outcome(content: content, cluster: voter.cluster, founding: founding)
         } catch {
-            for name in ["identity", "identity.new", GapFile.name] + Self.folders {
+            for name in ["identity", "identity.new", FenceLedger.fileName, GapFile.name] + Self.folders {
                 FileAccess.removeTree(data + "/" + name)
             }
             try? blank?.save(in: data)
