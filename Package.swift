@@ -313,7 +313,7 @@ let tools: [Target] = [
     program("Tests/ConformanceTests/kho-steps", uses: ["KhoClient", "JSON", "Core"]),
     module(
         "Tests/Support/TestArchive",
-        uses: ["Replay", "Archive", "Backup", "Store", "Catalogue", "Records", "Cryptography", "Core"]),
+        uses: ["Replay", "Archive", "Backup", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"]),
     module(
         "Tests/Support/TestTLS", uses: ["Wire", "Transport", "Core", "TestSupport", nio, tls], settings: unoptimized),
     module("Tests/Support/TestSupport", uses: ["Core", "CZlib"]),
@@ -327,7 +327,8 @@ let testTargets: [Target] = [
         "Tests/ProcessTests",
         uses: [
             "kho", "Demo", "Standalone", "Inquiries", "ClusterAdmin", "Authority", "Console", "DemoData", "kho-http",
-            "Imports", "Inference", "Localization", "Tabular", "khod", "NodeFiles", "Admission", "Archive", "Store",
+            "Imports", "Inference", "Localization", "Tabular", "khod", "NodeFiles", "Admission", "Archive",
+            "SegmentLog", "Store",
             "AdminClient", "AdminWire", "KhoClient", "Wire", "Transport", "Catalogue", "Records", "Cryptography",
             "JSON", "Core", "Faults", "Harness", "TestArchive", "TestTLS", "TestSupport", "TestSeed",
         ]),
@@ -450,7 +451,7 @@ let testTargets: [Target] = [
         "Tests/Storage/ReplayTests",
         uses: [
             "Replay", "Archive", "Backup", "Store", "Catalogue", "Records", "Cryptography", "Core", "Harness",
-            "TestArchive",
+            "TestArchive", "TestSeed",
         ]),
     tests(
         "Tests/Storage/ArchiveTests",

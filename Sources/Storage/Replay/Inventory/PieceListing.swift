@@ -38,6 +38,15 @@ struct PieceListing {
         pieces.sort { $0.first < $1.first }
     }
 
+    /// The pieces of one cluster in several folders.
+    init(of cluster: ClusterID, key: BackupKey, joining parts: [ArchivedCluster]) {
+        self.cluster = cluster
+        self.key = key
+        pieces = parts.flatMap(\.pieces).sorted { $0.first < $1.first }
+        faults = parts.flatMap(\.faults)
+        fork = parts.compactMap(\.fork).first
+    }
+
     /// A file whose name has no indexes gets 0 for both.
     private static func pieces(of node: String, in days: [String]) throws(DiskError) -> [ArchivedPiece] {
         var found: [ArchivedPiece] = []

@@ -85,8 +85,8 @@ extension NodeCommand {
             let erasures: LaterErasures = try found.laterErasures(in: folder)
             let message: Message = "the archive has a gap after this moment, which may hide erasures"
             try FoundMoment.pass(
-                found.forkLines + erasures.gaps.flatMap(\.lines), message, faults: erasures.gaps.flatMap(\.faults),
-                force: force)
+                found.forkLines + found.missingEndLines + erasures.gaps.flatMap(\.lines), message,
+                faults: erasures.gaps.flatMap(\.faults), force: force)
             let (replay, catalogue): (ArchiveReplay, Catalogue) = try replaying(option: "--at") {
                 () throws(ReplayError) in
                 let replay: ArchiveReplay = try found.replay(in: folder)

@@ -74,21 +74,11 @@ struct NewClusterOptions: ParsableArguments {
         }
     }
 
-    /// The last words of both commands.
-    static func warnOfRights() {
-        StandardStreams.warn(
-            "rights and certificates that were revoked after this data are in force again: revoke them before clients connect"
-        )
-    }
-
     /// A new cluster's pieces do not begin with its first entry, so they need a backup.
-    static func adviseBackup(_ configuration: NodeConfiguration, afterReview: Bool = false) {
+    static func adviseBackup(_ configuration: NodeConfiguration) {
         guard configuration.archive != nil else { return }
         StandardStreams.warn("the archive cannot restore the new cluster's writes before its first backup")
-        StandardStreams.note(
-            afterReview
-                ? "after the review: systemctl start kho-backup (kho start takes the backup itself)"
-                : "as soon as khod runs: systemctl start kho-backup (kho start takes the backup itself)")
+        StandardStreams.note("as soon as khod runs: systemctl start kho-backup (kho start takes the backup itself)")
     }
 
     /// The answer of a dry run that found no obstacle.
