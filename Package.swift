@@ -90,7 +90,8 @@ let product: [Target] = [
     module(
         "Sources/Tool/Recovery",
         uses: [
-            "ClusterAdmin", "LocalCluster", "Console", "Localization", "NodeFiles", "Replay", "Archive", "Backup", "Disclosures",
+            "ClusterAdmin", "LocalCluster", "Console", "Localization", "NodeFiles", "Replay", "Archive", "Backup",
+            "Disclosures",
             "Store", "AdminClient", "AdminWire", "KhoClient", "Access", "Catalogue", "Records", "Volumes",
             "Cryptography", "JSON", "Threads", "Core", "CKhoPlatform",
         ], settings: unoptimized),

@@ -109,6 +109,31 @@ expect far copy --checksum --s3-no-head "$machines/n2/var/backups/kho/pieces" fa
 expect on n2 systemctl start kho-drill
 until_done archive_health '.ok and (.warning | not)'
 
+say "a piece whose name the store has already gets a second name"
+expect on n2 systemctl stop kho-archive
+expect owner "$kho" put ho-kinh-doanh 2400009999 name="Under a second name" commune=viet-yen
+waiting() { (cd "$machines/n2/var/backups/kho/outbox" && find pieces -name '*.piece' | grep -m 1 .); }
+until_done waiting
+piece=$(<"$scratch/last")
+expect far rcat --s3-no-head "far:kho-archive/$piece" <<<"another piece"
+expect on n2 systemctl start kho-archive
+until_done stored "/$piece~*"
+expect far copyto --s3-no-head "$machines/n2/var/backups/kho/$piece" "far:kho-archive/$piece"
+
+say "an extraction reads a backup that only the store has"
+until_done has_sent_all n2
+backup=$(on n2 find /var/backups/kho -maxdepth 1 -name 'n2-*-verified.kho' | head -n 1)
+expect on n2 kho node verify "$backup" --backup-key /var/lib/kho/keys/backup.key -o json
+index=$(sed -nE 's/.*"appliedIndex": ([0-9]+).*/\1/p' "$scratch/last")
+# A copy of the folder, without its backups and its first piece.
+expect on n2 sh -c 'cp -a /var/backups/kho /root/near && rm -r /root/near/*.kho /root/near/nodes &&
+    find /root/near/pieces -name "000000000001-*" -delete'
+expect on n2 kho node extract /root/near --backup-key /var/lib/kho/keys/backup.key --dataset ho-kinh-doanh \
+    --at $((index + 1)) --to /root/old.jsonl
+grep -q 'off-site store' "$scratch/last" || failed "the extraction did not need the store"
+is_unmounted() { ! on n2 grep rclone /proc/mounts; }
+until_done is_unmounted
+
 say "a store that is down during the drill has lost nothing"
 kill -KILL "$store" && { wait "$store" || true; }
 drill_ends_with 69
@@ -130,7 +155,7 @@ for name in n2 q1 n2 q1; do
 done
 expect on n2 systemctl start kho-backup
 for name in n2 q1; do until_done has_sent_all "$name"; done
-until_done on n2 systemctl start kho-drill
+expect on n2 systemctl start kho-drill
 until_done archive_health '.ok and (.warning | not)'
 for name in n2 n3 q1 q2; do
     [ "$(on "$name" systemctl show --property NRestarts --value kho-archive)" = 0 ] ||

@@ -48,12 +48,11 @@ import Testing
         let archive = try TestArchive.forty()
         let path = try archive.piece(
             11...40, alter: changing(25) { if isOfOtherHistory { $0.payload.append(0) } })
-        let second = path.dropLast(6) + "~0123456789abcdef.piece"
-        rename(path, String(second))
+        rename(path, path + "~0123456789abcdef")
         try archive.piece(11...40)
         #expect(try archive.archived().faults.isEmpty)
         #expect(try archive.archived().pieces.count { $0.first == LogIndex(11) } == 2)
-        #expect((archive.failure()?.hasPrefix("disagreement") == true) == isOfOtherHistory)
+        if isOfOtherHistory { #expect(archive.failure().hasPrefix("disagreement")) } else { try archive.replay() }
     }
 
     @Test func aDamagedBackupIsPassedOverForAnEarlierOne() throws {

@@ -36,13 +36,29 @@ import Testing
             FileAccess.removeTree(archive.folder + name)
         }
         let own = try ArchiveInventory(folder: archive.folder, key: archive.key)
-        #expect(own.lacksBackup(before: .index(LogIndex(30))))
-        #expect(!own.lacksBackup(before: .index(LogIndex(31))) && !own.lacksBackup(before: .end))
+        #expect(own.lacksBackup(from: .index(LogIndex(30))))
+        #expect(!own.lacksBackup(from: .index(LogIndex(31))) && !own.lacksBackup(from: .end))
 
         let extended = try own.addingEarlierBackups(from: store).cluster()
         #expect(bounds(extended.periods) == [[12, 35]])
         try archive.piece(36...40)
         #expect(try bounds(extended.grown()?.periods ?? []) == [[12, 40]])
+    }
+
+    @Test func anotherFolderLendsTheBackupAfterAGap() throws {
+        let archive = try TestArchive.forty(backups: [10, 22, 35])
+        for indexes: ClosedRange<UInt64> in [11...15, 21...40] { try archive.piece(indexes) }
+        let store = archive.folder + "/store"
+        try FileAccess.makeFolders(store)
+        let bytes = try FileAccess.bytes(archive.folder + "/22.kho")
+        FileAccess.removeTree(archive.folder + "/22.kho")
+        let own = try ArchiveInventory(folder: archive.folder, key: archive.key)
+        #expect(own.lacksBackup(from: .index(LogIndex(25))) && !own.lacksBackup(from: .index(LogIndex(36))))
+
+        try FileAccess.replace(store + "/22.kho", [])
+        #expect(throws: ReplayError.self) { try own.addingEarlierBackups(from: store) }
+        try FileAccess.replace(store + "/22.kho", bytes)
+        #expect(try bounds(own.addingEarlierBackups(from: store).cluster().periods) == [[10, 15], [22, 40]])
     }
 
     @Test func aTimeMeansTheLastEntryThatIsNotLater() throws {

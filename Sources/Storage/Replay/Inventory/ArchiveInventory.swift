@@ -53,24 +53,28 @@ package struct ArchiveInventory: Sendable {
         clusters.sort { $0.end.time < $1.end.time }
     }
 
-    /// Whether a cluster has pieces from before its first backup, and the moment is not after that backup.
-    package func lacksBackup(before moment: Moment) -> Bool {
-        clusters.contains { $0.uncovered != nil && !$0.whole.start.isBefore(moment) }
+    /// Whether pieces from the moment on could be replayed if the folder had a backup before them.
+    package func lacksBackup(from moment: Moment) -> Bool {
+        moment != .end && clusters.contains { $0.hasPiecesWithoutBackup(from: moment) }
     }
 
-    /// This archive with those backups of another folder from which its earlier pieces can be replayed. Backups that
-    /// cannot be read are passed over.
+    /// This archive with those backups of another folder from which more of its pieces can be replayed. Throws if there
+    /// is none, and a backup cannot be read.
     package func addingEarlierBackups(from other: String) throws(ReplayError) -> ArchiveInventory {
         let names: [String]
         do throws(DiskError) { names = try SystemDisk.shared.names(in: other) } catch {
             throw .file(FileError(operation: "open", path: error.path, code: error.errno))
         }
-        let earlier = names.filter { $0.hasSuffix(".kho") }
-            .compactMap { try? ArchivedBackup(path: other + "/" + $0, key: key) }
-            .filter { backup in
-                clusters.first { $0.id == backup.description.cluster }?.uncovered?.contains(backup.point.index) == true
-            }
-        return try ArchiveInventory(folder: folder, key: key, adding: earlier)
+        var useful: [ArchivedBackup] = []
+        var fault: ArchiveFault?
+        for name in names where name.hasSuffix(".kho") {
+            do throws(ArchiveFault) {
+                let backup = try ArchivedBackup(path: other + "/" + name, key: key)
+                if clusters.contains(where: { $0.gains(by: backup) }) { useful.append(backup) }
+            } catch { fault = error }
+        }
+        if useful.isEmpty, let fault { throw .damaged(fault, last: nil) }
+        return try ArchiveInventory(folder: folder, key: key, adding: useful)
     }
 
     /// The one cluster that has this id and name, where they are given, and whose history includes the moment. If none
@@ -87,11 +91,18 @@ package struct ArchiveInventory: Sendable {
 }
 
 extension ArchivedCluster {
-    /// The indexes from before the first piece up to the first restorable one; nil if no piece precedes that.
-    fileprivate var uncovered: Range<LogIndex>? {
-        guard let first = pieces.first?.first.previous, let start = periods.first?.start.index, first < start else {
-            return nil
+    /// Whether a piece that no period includes comes before a period that begins at or after the moment.
+    fileprivate func hasPiecesWithoutBackup(from moment: Moment) -> Bool {
+        guard !periods.isEmpty else { return !pieces.isEmpty }
+        return zip([LogIndex(0)] + periods.map(\.end.index), periods.map(\.start)).contains { end, start in
+            !start.isBefore(moment) && pieces.contains { $0.last > end && $0.first <= start.index }
         }
-        return first..<start
+    }
+
+    /// Whether the backup is in no period, and a piece continues it.
+    fileprivate func gains(by backup: ArchivedBackup) -> Bool {
+        let index = backup.point.index
+        return backup.description.cluster == id && !periods.contains { $0.contains(.index(index)) }
+            && pieces.contains { $0.first.previous <= index && index < $0.last }
     }
 }

@@ -17,10 +17,10 @@ package struct ArchivedPiece: Equatable, Sendable {
     var name: String { foundName ?? PieceName.log(first: first, last: last).description }
     package var path: String { folder + "/" + name }
 
-    /// The name that a node gave to a file. If the store had it already, the transport has added `~` and a hash.
+    /// The name that a node gave to a file. If the store had it already, the transport has added `~` and 16 digits.
     package static func originalName(of name: String) -> String {
-        guard let mark = name.utf8.lastIndex(of: UInt8(ascii: "~")) else { return name }
-        return name[..<mark] + ".piece"
+        guard let mark = name.utf8.lastIndex(of: UInt8(ascii: "~")), name.utf8[mark...].count == 17 else { return name }
+        return String(name[..<mark])
     }
 
     /// Reads the first frame, and checks that it agrees with the path.

@@ -51,8 +51,9 @@ struct PieceListing {
     private static func pieces(of node: String, in days: [String]) throws(DiskError) -> [ArchivedPiece] {
         var found: [ArchivedPiece] = []
         for day in days {
-            for name in try names(in: day) where name.hasSuffix(".piece") {
+            for name in try names(in: day) {
                 let original = ArchivedPiece.originalName(of: name)
+                guard original.hasSuffix(".piece") else { continue }
                 let indexes: ClosedRange<LogIndex>? = PieceName(original, in: .pieces)?.indexes
                 let isPlain = indexes != nil && original == name
                 found.append(

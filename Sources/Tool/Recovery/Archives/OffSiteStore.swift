@@ -14,7 +14,7 @@ package enum OffSiteStore {
     /// Adds the store's earlier backups, if this is a node's folder that lacks one for the moment. The store then stays
     /// mounted until the process ends. If it cannot be read, this warns and returns the inventory as it is.
     package static func extend(_ inventory: ArchiveInventory, to moment: Moment) -> ArchiveInventory {
-        guard inventory.lacksBackup(before: moment), FileAccess.exists(inventory.folder + "/outbox"),
+        guard inventory.lacksBackup(from: moment), FileAccess.exists(inventory.folder + "/outbox"),
             Environment.value("KHO_ARCHIVE_TO") != nil || FileAccess.exists("/etc/kho/archive.env"),
             let script = script
         else { return inventory }
@@ -28,8 +28,8 @@ package enum OffSiteStore {
 
     /// The transport beside this program, or else on the `PATH`.
     private static var script: String? {
-        let folders = [InstalledPrograms.folder] + (Environment.value("PATH") ?? "").split(separator: ":").map(String.init)
-        return folders.map { $0 + "/" + transport }.first { access($0, X_OK) == 0 }
+        let path = (Environment.value("PATH") ?? "").split(separator: ":").map { String($0) }
+        return ([InstalledPrograms.folder] + path).map { $0 + "/" + transport }.first { access($0, X_OK) == 0 }
     }
 
     /// Returns the folder with the store's files; nil if the script ends without one, after it has said why.
