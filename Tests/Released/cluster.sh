@@ -107,6 +107,8 @@ run() {
 
 run_one() {
     local code=0
+    # The folder of `kho start` of release 0.4.0 is younger than the rest of its data.
+    [[ ${archive:-}:$1 != */7d58b86/data.tar.xz:*/started.jsonl ]] || clock_of "${archive%/*}/small.tar.xz"
     bash -o pipefail -c "$2" </dev/null >"$1" 2>"$1.errors" || code=$?
     echo $code >"$1.status"
 }

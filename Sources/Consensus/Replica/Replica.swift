@@ -166,7 +166,7 @@ package final class Replica: Sendable {
     /// `votersTime` while a majority of two or more contradicts this node's wall clock.
     /// Otherwise nil, at the cost of one atomic load.
     package var correctedTime: Int64? { standing.isClockOutvoted ? votersTime : nil }
-    /// The time by the last majority of the voters that has told its clocks; before the first, by this node's clock.
+    /// The time by the last majority of the voters that has agreed; before the first, no earlier than this node's clock.
     /// In milliseconds since 1970. Costs one atomic load.
     package func clusterTime(at now: MonotonicTime) -> Int64 {
         standing.clusterOffset + Int64(now.nanoseconds / 1_000_000)

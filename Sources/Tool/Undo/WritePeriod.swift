@@ -70,8 +70,10 @@ package struct WritePeriod: Sendable {
         } catch { throw CommandError(error) }
     }
 
-    /// The last archived index before the period. Throws if that cannot be restored.
+    /// The last archived index before the period. Throws if that cannot be restored, or if the log's time lagged at
+    /// either bound.
     func base(in cluster: ArchivedCluster) throws(ReplayError) -> LogIndex {
+        do throws(ReplayError) { _ = try cluster.index(at: until) } catch { if case .lagging = error { throw error } }
         // The period may be in the piece that is still open.
         guard begins(by: cluster.end) else { return try cluster.index(at: .end) }
         if let first = cluster.periods.first?.start, first.index == LogIndex(0), begins(by: first) {

@@ -55,13 +55,13 @@ import Testing
         #expect(rig.expiry == 21 * 24, "the second jump is only twelve hours old")
     }
 
-    @Test func aMachineThatIsOffEachNightAlwaysJumpsAndItsFilesExpireWithinAWeek() {
+    @Test(arguments: [1, 8]) func aMachineThatIsOffEachNightAlwaysJumpsAndExpiresWithinDays(hours: Int) {
         var rig = Rig()
         for day in Int64(1)...100 {
-            rig.jump(hours: 16)
-            #expect(rig.allowed >= 28 * 24)
-            rig.run(hours: 8)
-            #expect((16...7 * 24).contains(day * 24 - rig.expiry))
+            rig.jump(hours: 24 - Int64(hours))
+            #expect(rig.allowed >= 0)
+            rig.run(hours: hours)
+            #expect((16...4 * 24).contains(day * 24 - rig.expiry))
         }
     }
 
@@ -70,6 +70,17 @@ import Testing
         rig.jump(hours: 100)
         rig.jump(hours: -100)
         #expect(rig.jumps == Rig().jumps)
+    }
+
+    @Test func aRestorationIsAJumpThatUsesUpNoLimit() throws {
+        let folder = try TemporaryFolder(prefix: "kho-jumps")
+        defer { folder.remove() }
+        let time = LogTime(milliseconds: Self.epoch + 1_000 * Self.hour)
+        let jumps = TimeJumps(at: time, former: LogTime(milliseconds: Self.epoch))
+        try TimeJumpFiles(directory: folder.path).begin(jumps, keepsTime: false)
+        let keeper = JumpKeeper(directory: folder.path, logTime: time)
+        #expect(keeper.expiryTime == Self.epoch)
+        #expect(keeper.limit(voters: 1).milliseconds == time.milliseconds + Limits.loneJumpMilliseconds)
     }
 
     @Test func aRestartRenewsNeitherTheLimitNorTheExpiry() throws {
@@ -81,7 +92,7 @@ import Testing
             #expect(keeper.limit(voters: 1) == limit)
             #expect(keeper.expiryTime == Self.epoch)
         }
-        try TimeJumpFiles(directory: folder.path).keepTime(true)
+        try TimeJumpFiles(directory: folder.path).begin(TimeJumps(at: limit), keepsTime: true)
         #expect(JumpKeeper(directory: folder.path, logTime: limit).limit(voters: 3) == .zero)
     }
 }

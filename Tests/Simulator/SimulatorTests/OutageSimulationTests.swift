@@ -60,6 +60,15 @@ import Testing
         #expect(known.map { ($0 - query.wall(world.time)) / 1_000 } == 0)
     }
 
+    @Test func whileNoVotersAgreeAQueryNodeEndsTermsByItsOwnClock() throws {
+        let world = try world(), query: SimulatedNode = world.nodes[3]
+        world.cutAllPower(forMinutes: 3 * 24 * 60)
+        world.wrongClocks.errors = [world.nodes[0].id: -3 * Self.day, world.nodes[1].id: -4 * Self.day]
+        run(world, seconds: 3)
+        let known: Int64? = query.replica?.clusterTime(at: MonotonicTime(nanoseconds: query.clock(world.time)))
+        #expect(known.map { ($0 - query.wall(world.time)) / 1_000 } == 0)
+    }
+
     @Test(arguments: [FaultSet.outage, [.outage, .clock], [.outage, .partition, .loss, .members]])
     func outagesAmongOtherFaults(_ faults: FaultSet) {
         var jumps = 0

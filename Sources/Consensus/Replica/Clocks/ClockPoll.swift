@@ -9,8 +9,8 @@ struct ClockPoll {
     private let context: ReplicaContext
     private var clocks: VoterClocks
     private var downtime: Downtime = Downtime()
-    /// Whether a majority has told its clocks since the start.
-    private var hasHeardMajority: Bool = false
+    /// Whether a majority has agreed since the start.
+    private var hasHeardAgreement: Bool = false
     /// Voters whose release cannot read the question.
     private var older: [NodeID] = []
     private var askedAt: Int64?
@@ -68,9 +68,12 @@ struct ClockPoll {
         let now: Int64 = context.nowMilliseconds
         let wall: Int64 = context.host.wallMilliseconds()
         finding = clocks.compare(wall: wall, now: now, logTime: logTime, in: membership, older: older)
-        hasHeardMajority = hasHeardMajority || finding.isOfMajority
-        if finding.isOfMajority || !hasHeardMajority {
-            context.standing.clusterOffset = (hasHeardMajority ? finding.time : wall) - now
+        if finding.ownError != nil {
+            hasHeardAgreement = true
+            context.standing.clusterOffset = finding.time - now
+        } else if !hasHeardAgreement {
+            // Rights end by this time, so the later one is the safe one.
+            context.standing.clusterOffset = (finding.isOfMajority ? max(wall, finding.time) : wall) - now
         }
         let error: Int64 = finding.ownError ?? 0
         let isWrong: Bool = abs(error) > Limits.clockContradictionMilliseconds

@@ -75,7 +75,7 @@ final class JumpKeeper: Sendable {
             guard isLast || hasCaughtUp || polls % Self.pollsPerWrite == 1 else { continue }
             await Blocking.run { [files] in
                 files.write(jumps)
-                if hasCaughtUp { try? files.keepTime(false) }
+                if hasCaughtUp { files.allowJumps() }
             }
         }
     }

@@ -27,14 +27,20 @@ package final class CounterFile: Sendable {
 
     /// Replaces the numbers, by one system call. They survive the process, and after `sync` a power cut.
     package func write(_ numbers: [UInt64]) {
+        let bytes = Self.encoded(numbers)
+        descriptor.withLock { descriptor in
+            if descriptor < 0 { descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o640) }
+            _ = pwrite(descriptor, bytes, bytes.count, 0)
+        }
+        isDirty.store(true, ordering: .releasing)
+    }
+
+    /// The file's content.
+    static func encoded(_ numbers: [UInt64]) -> [UInt8] {
         var out = ByteWriter(capacity: 64)
         for number in numbers { out.write(number) }
         out.write(CRC32C.of(out.bytes))
-        descriptor.withLock { descriptor in
-            if descriptor < 0 { descriptor = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o640) }
-            _ = pwrite(descriptor, out.bytes, out.bytes.count, 0)
-        }
-        isDirty.store(true, ordering: .releasing)
+        return out.bytes
     }
 
     /// Whether numbers were written since the last `sync`.

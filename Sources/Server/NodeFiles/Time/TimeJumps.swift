@@ -3,7 +3,7 @@ import Core
 extension Limits {
     /// A single voter has no witness for its clock, so its jumps total at most this until it has run for a day.
     package static let loneJumpMilliseconds: Int64 = 31 * 86_400_000
-    /// For so long a node must run after a jump before files expire because of it.
+    /// So long after a jump files expire because of it. Further jumps count with at most half of this each.
     package static let jumpProbationMilliseconds: Int64 = 86_400_000
 }
 
@@ -18,14 +18,19 @@ package struct TimeJumps: Equatable, Sendable {
     private var limitBase: Int64
     /// The log time without the jumps that came after the present probation began.
     private var onProbation: Int64
-    /// For how long the node has run in the present probation.
+    /// How much of the present probation is over.
     private var served: Int64 = 0
+    /// For how long the node has run since its limit was last renewed.
+    private var ran: Int64 = 0
+    /// The log time of the last `advance`.
+    private var last: Int64
 
-    /// A log time that has not jumped.
-    package init(at logTime: LogTime) {
-        expiryTime = logTime.milliseconds
+    /// A log time that has not jumped, or that a new cluster has taken in place of the `former` one's.
+    package init(at logTime: LogTime, former: LogTime? = nil) {
+        expiryTime = min(former ?? logTime, logTime).milliseconds
+        onProbation = expiryTime
         limitBase = logTime.milliseconds
-        onProbation = logTime.milliseconds
+        last = logTime.milliseconds
     }
 
     /// Reads what `numbers` has returned.
@@ -35,9 +40,11 @@ package struct TimeJumps: Equatable, Sendable {
         limitBase = values[1]
         onProbation = values[2]
         served = values[3]
+        ran = values[4]
+        last = values[5]
     }
 
-    var numbers: [UInt64] { [expiryTime, limitBase, onProbation, served].map { UInt64(bitPattern: $0) } }
+    var numbers: [UInt64] { [expiryTime, limitBase, onProbation, served, ran, last].map { UInt64(bitPattern: $0) } }
 
     /// The latest time to which the log time of a cluster of so many voters may jump.
     package func limit(voters: Int) -> LogTime {
@@ -46,20 +53,35 @@ package struct TimeJumps: Equatable, Sendable {
 
     /// Notes that the node has run for so much longer, and that its log has this time now.
     package mutating func advance(by elapsed: Int64, to logTime: LogTime) {
-        let time = logTime.milliseconds
         // A new cluster's first time is no jump.
-        guard expiryTime > 0, time - (expiryTime + elapsed) > Limits.logTimeStepMilliseconds else {
-            self = TimeJumps(at: logTime)
-            return
-        }
-        onProbation = onProbation == expiryTime ? time : min(time, onProbation + elapsed)
-        expiryTime += elapsed
-        limitBase = min(time, limitBase + elapsed)
-        served += elapsed
-        guard served >= Limits.jumpProbationMilliseconds else { return }
-        expiryTime = onProbation
+        if expiryTime == 0 { self = TimeJumps(at: logTime) }
+        advanceLimit(by: elapsed, to: logTime.milliseconds)
+        advanceExpiry(by: elapsed, to: logTime.milliseconds)
+        last = logTime.milliseconds
+    }
+
+    private mutating func advanceLimit(by elapsed: Int64, to time: Int64) {
+        limitBase += elapsed
+        ran += elapsed
+        guard !Self.isJump(time - limitBase) || ran >= Limits.jumpProbationMilliseconds else { return }
         limitBase = time
+        ran = 0
+    }
+
+    private mutating func advanceExpiry(by elapsed: Int64, to time: Int64) {
+        let isFirst = onProbation == expiryTime
+        expiryTime += elapsed
+        onProbation = isFirst ? time : min(time, onProbation + elapsed)
+        served += elapsed
+        // A machine that is mostly off must expire its files too. One more wrong jump alone ends no probation.
+        let gained = time - last - elapsed
+        if !isFirst, Self.isJump(gained) { served += min(gained, Limits.jumpProbationMilliseconds / 2) }
+        let hasJumps = Self.isJump(time - expiryTime)
+        guard !hasJumps || served >= Limits.jumpProbationMilliseconds else { return }
+        expiryTime = hasJumps ? onProbation : time
         onProbation = time
         served = 0
     }
+
+    private static func isJump(_ milliseconds: Int64) -> Bool { milliseconds > Limits.logTimeStepMilliseconds }
 }

@@ -40,7 +40,7 @@ package enum AgreementRows {
         }
     }
 
-    /// Agreements with those members at the cluster's time, which after an outage is days behind every clock. Asks the
+    /// Agreements with those members at the cluster's time, which may be behind every clock. Asks the
     /// nodes only if a term depends on it.
     package static func withTerms(_ agreements: [Document], _ administration: Administration) async throws(CommandError)
         -> [Document]

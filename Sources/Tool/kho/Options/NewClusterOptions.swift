@@ -67,9 +67,10 @@ struct NewClusterOptions: ParsableArguments {
         return nil
     }
 
-    /// Tells the new cluster's node whether its log time may jump.
-    func noteTime(for configuration: NodeConfiguration) throws(CommandError) {
-        do throws(FileError) { try TimeJumpFiles(directory: configuration.data).keepTime(keepTime) } catch {
+    /// Tells the new cluster's node how far its log time has jumped, and whether it may jump further.
+    func noteTime(_ time: LogTime, after former: FormerCluster, in directory: String) throws(CommandError) {
+        let jumps = TimeJumps(at: time, former: LogTime(milliseconds: former.time))
+        do throws(FileError) { try TimeJumpFiles(directory: directory).begin(jumps, keepsTime: keepTime) } catch {
             throw .file(error)
         }
     }
