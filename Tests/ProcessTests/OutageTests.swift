@@ -1,6 +1,7 @@
 import Core
 import Faults
 import Harness
+import Records
 import Testing
 
 extension ProcessTests {
