@@ -61,11 +61,12 @@ extension ProcessTests {
                         == status)
             }
             #expect(try http.ask("/v1/batch", as: http.owner, method: "POST", body: batch).status == 200)
-            for (wait, said) in [("wait=0", "unconfirmed"), ("wait=30", "confirmed")] {
+            // No node of this cluster archives.
+            for wait in ["wait=0", "wait=25"] {
                 let one = try http.ask(target + "?erase=true&" + wait, as: http.owner, method: "DELETE")
                 let many = try http.ask("/v1/batch?" + wait, as: http.owner, method: "POST", body: batch)
-                #expect(one["Kho-Archive"] == said)
-                #expect(many["Kho-Archive"] == said)
+                #expect(one["Kho-Archive"] == "unconfirmed")
+                #expect(many["Kho-Archive"] == "unconfirmed")
             }
         }
 

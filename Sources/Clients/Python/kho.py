@@ -755,16 +755,14 @@ def _document(data: bytes, at: int = 0, depth: int = 16) -> tuple[Any, int]:
     return members if tag == 7 else list(members.values()), at
 
 
-def _is_archived(index: int, answer: bytes) -> bool:
-    """Whether no archive lacks the entry, by the answer of the steward method `erasure`."""
+def _is_archived(index: int, answer: bytes) -> bool | None:
+    """Reads the answer of the steward method `erasure`. None while an archive may lack the entry; false without one."""
     try:
         terms = _document(answer)[0]
+        archiving = [member for member in terms["members"] if "archiveDays" in member]
         # A silent member may have an archive. With the alarm, the stored index may be of another history.
-        return not terms["silent"] and all(
-            not member.get("cannotArchive") and member.get("archivedIndex", 0) >= index
-            for member in terms["members"]
-            if "archiveDays" in member
-        )
+        is_behind = any(member.get("cannotArchive") or member.get("archivedIndex", 0) < index for member in archiving)
+        return None if terms["silent"] or is_behind else bool(archiving)
     except (LookupError, ValueError, TypeError, AttributeError, struct.error):
         raise KhoError("a node answered with a malformed document", _BAD_BODY) from None
 
@@ -2354,17 +2352,17 @@ class Caller:
     def await_archive(self, dataset: str, index: int, *, timeout: float = 30) -> bool:
         """Waits until every node that archives has stored the erasure of this log index, and all earlier ones.
 
-        False if `timeout` seconds pass first, as while a member is silent or has the alarm ARCHIVE. A restoration may
-        then bring the record back. It is refused where an erasure would be."""
+        False if no node archives, or if `timeout` seconds pass first, as while a member is silent or has the alarm
+        ARCHIVE. A restoration may then bring the record back. It is refused where an erasure would be."""
         code = dataset.encode()
         named = _bytes16(b"dataset") + struct.pack(">BI", 5, len(code)) + code
         body = _bytes16(b"") + _bytes16(b"erasure") + struct.pack(">BI", 7, 2) + named + _bytes16(b"members") + b"\2"
         until = time.monotonic() + timeout
-        while not _is_archived(index, self._ask(_STEWARD, body, _STEWARD_REPLY, self._attempt(None))):
-            if time.monotonic() >= until:
-                return False
+        while True:
+            is_stored = _is_archived(index, self._ask(_STEWARD, body, _STEWARD_REPLY, self._attempt(None)))
+            if is_stored is not None or time.monotonic() >= until:
+                return bool(is_stored)
             time.sleep(0.2)
-        return True
 
     def batch(self, operations: Iterable[Put | Update | Delete], *, deadline: float | None = None) -> int:
         """Carries out up to 4,096 operations, all or none of them; no record twice."""

@@ -78,6 +78,8 @@ class Indexes(Scripted):
         for answer in lacking:
             self.script = [answer]
             self.assertFalse(self.client.await_archive("d", 9, timeout=0))
+        self.script = [lambda _: (kho._STEWARD_REPLY, encoded({"members": [{"name": "n1"}], "silent": []}))]
+        self.assertFalse(self.client.await_archive("d", 9))
         self.script = [terms(archivedIndex=8), terms(archivedIndex=9), lambda _: (kho._STEWARD_REPLY, b"\7")]
         self.assertTrue(self.client.dataset("d").await_archive(9))
         self.assertEqual(bodies[0][4:], text("") + text("erasure") + encoded({"dataset": "d", "members": True}))

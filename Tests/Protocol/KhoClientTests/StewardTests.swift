@@ -18,14 +18,15 @@ extension ClientTests {
         }
 
         @Test func anErasureIsArchivedWhenEveryArchiveHasIt() {
-            func isArchived(_ member: Document, silent: Document = []) -> Bool {
+            func isArchived(_ member: Document, silent: Document = []) -> Bool? {
                 KhoClient.isArchived(LogIndex(9), by: ["members": [["name": "q1"], member], "silent": silent])
             }
-            #expect(isArchived(["archiveDays": 30, "archivedIndex": 9]))
-            #expect(!isArchived(["archiveDays": 30, "archivedIndex": 8]))
-            #expect(!isArchived(["archiveDays": 30]))
-            #expect(!isArchived(["archiveDays": 30, "archivedIndex": 9, "cannotArchive": true]))
-            #expect(!isArchived(["archiveDays": 30, "archivedIndex": 9], silent: ["n2"]))
+            #expect(isArchived(["archiveDays": 30, "archivedIndex": 9]) == true)
+            #expect(isArchived(["name": "n1"]) == false)
+            #expect(isArchived(["archiveDays": 30, "archivedIndex": 8]) == nil)
+            #expect(isArchived(["archiveDays": 30]) == nil)
+            #expect(isArchived(["archiveDays": 30, "archivedIndex": 9, "cannotArchive": true]) == nil)
+            #expect(isArchived(["archiveDays": 30, "archivedIndex": 9], silent: ["n2"]) == nil)
         }
 
         @Test func theWaitForTheArchiveAsksUntilItHasTheErasure() async throws {

@@ -85,11 +85,14 @@ extension WebService {
     private func tellArchive(
         of index: LogIndex, in dataset: String, wait: Int, by caller: Caller, to response: inout WebResponse
     ) async {
-        var isStored: Bool?
+        var isStored = false
         if wait > 0 {
-            isStored = try? await caller.client.awaitArchive(of: index, in: dataset, timeout: .milliseconds(wait))
+            let client = caller.client
+            isStored = await waits.run { () async -> Bool in
+                (try? await client.awaitArchive(of: index, in: dataset, timeout: .milliseconds(wait))) ?? false
+            }
         }
-        response.headers.add(name: "Kho-Archive", value: isStored == true ? "confirmed" : "unconfirmed")
+        response.headers.add(name: "Kho-Archive", value: isStored ? "confirmed" : "unconfirmed")
     }
 
     private func batch(

@@ -53,10 +53,11 @@ package final class WebService: Responder {
             guard route.methods.contains(method) else { throw .method(allowed: route.allowed) }
             let caller = try await callers.caller(of: request, lateSeconds: request.tokenAgeSeconds)
             let isFeed = if case .changes = route { true } else { false }
-            let wait = isFeed ? ChangesQuery.waitMilliseconds(of: request) ?? 0 : 0
+            let mayWait = isFeed || method == .DELETE || route == .batch
+            let wait = mayWait ? ChangesQuery.waitMilliseconds(of: request) ?? 0 : 0
             let ignoresToken: Bool = caller.kind == .anonymous && IgnoredToken.isIn(request)
             do throws(Problem) {
-                let permit = try wait > 0 ? caller.load.wait() : caller.load.request()
+                let permit = try isFeed && wait > 0 ? caller.load.wait() : caller.load.request()
                 var response = try await answer(route, method, request, caller)
                 // Only what the caller has seen: the log would otherwise hold whatever strangers ask for.
                 (response.note.principal, response.note.dataset) = (caller.principal, route.dataset)

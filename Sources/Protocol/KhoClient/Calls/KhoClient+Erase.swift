@@ -18,8 +18,8 @@ extension KhoClient {
 
     /// Waits until every node that archives has stored the entry of an erasure, and with it all earlier ones.
     ///
-    /// Returns false if the time passes first, as while a member is silent or has the alarm `ARCHIVE`. A restoration
-    /// may then bring the record back. It is refused where an erasure would be.
+    /// Returns false if no node archives, or if the time passes first, as while a member is silent or has the alarm
+    /// `ARCHIVE`. A restoration may then bring the record back. It is refused where an erasure would be.
     ///
     /// - Parameter dataset: the code of a dataset that the caller owns.
     public func awaitArchive(
@@ -28,21 +28,24 @@ extension KhoClient {
         let end = ContinuousClock.now + timeout
         while true {
             let terms = try await steward(.erasure, ["dataset": .string(dataset), "members": true])
-            if Self.isArchived(index, by: terms) { return true }
+            if let isStored = Self.isArchived(index, by: terms) { return isStored }
             guard ContinuousClock.now < end else { return false }
             do { try await Task.sleep(for: .milliseconds(200)) } catch { throw KhoError.cancelled }
         }
     }
 
+    /// Nil while an archive may lack the entry; false if there is no archive.
+    ///
     /// - Parameter terms: the answer of the steward method `erasure`.
-    static func isArchived(_ index: LogIndex, by terms: Document) -> Bool {
+    static func isArchived(_ index: LogIndex, by terms: Document) -> Bool? {
         // A silent member may have an archive. With the alarm, the stored index may be of another history.
-        guard terms["silent"]?.array?.isEmpty == true, let members = terms["members"]?.array else { return false }
-        for member in members where member["archiveDays"]?.int != nil {
+        guard terms["silent"]?.array?.isEmpty == true, let members = terms["members"]?.array else { return nil }
+        let archiving = members.filter { $0["archiveDays"]?.int != nil }
+        for member in archiving {
             let stored = UInt64(clamping: member["archivedIndex"]?.int ?? 0)
-            if member["cannotArchive"]?.bool == true || stored < index.rawValue { return false }
+            if member["cannotArchive"]?.bool == true || stored < index.rawValue { return nil }
         }
-        return true
+        return !archiving.isEmpty
     }
 }
 

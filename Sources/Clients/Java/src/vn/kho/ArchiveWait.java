@@ -13,6 +13,8 @@ final class ArchiveWait {
     /** The first bytes of documents. */
     private static final int NULL = 0, FALSE = 1, TRUE = 2, INTEGER = 3, DOUBLE = 4, TEXT = 5, LIST = 6, OBJECT = 7;
 
+    private enum State { STORED, AWAITED, NO_ARCHIVE }
+
     private ArchiveWait() {}
 
     static boolean finish(Caller caller, String dataset, long index, Duration timeout) {
@@ -24,7 +26,8 @@ final class ArchiveWait {
             while (true) {
                 Input in = caller.core.requester.call(
                         Opcode.STEWARD, Opcode.STEWARD_REPLY, caller.token, caller.attempt(), body);
-                if (isArchived(index, document(in, DEPTH))) return true;
+                State state = state(index, document(in, DEPTH));
+                if (state != State.AWAITED) return state == State.STORED;
                 if (Duration.ofNanos(System.nanoTime() - begun).compareTo(timeout) >= 0) return false;
                 Thread.sleep(PAUSE_MILLIS);
             }
@@ -35,19 +38,21 @@ final class ArchiveWait {
         }
     }
 
-    private static boolean isArchived(long index, Object answer) throws Malformed {
+    private static State state(long index, Object answer) throws Malformed {
         if (!(answer instanceof Map<?, ?> terms && terms.get("silent") instanceof List<?> silent
                 && terms.get("members") instanceof List<?> members)) {
             throw Malformed.body("the terms of an erasure lack the members");
         }
+        State state = State.NO_ARCHIVE;
         for (Object each : members) {
             if (!(each instanceof Map<?, ?> member) || member.get("archiveDays") == null) continue;
             // With the alarm, the stored index may be of another history.
-            if (Boolean.TRUE.equals(member.get("cannotArchive"))) return false;
-            if (!(member.get("archivedIndex") instanceof Long stored) || stored < index) return false;
+            if (Boolean.TRUE.equals(member.get("cannotArchive"))) return State.AWAITED;
+            if (!(member.get("archivedIndex") instanceof Long stored) || stored < index) return State.AWAITED;
+            state = State.STORED;
         }
         // A silent member may have an archive.
-        return silent.isEmpty();
+        return silent.isEmpty() ? state : State.AWAITED;
     }
 
     private static Object document(Input in, int depth) throws Malformed {

@@ -231,8 +231,8 @@ public class Caller {
 
     /**
      * Waits up to 30 s until every node that archives has stored the erasure of this log index, and all earlier ones.
-     * Returns false otherwise, as while a member is silent or has the alarm ARCHIVE. A restoration may then bring the
-     * record back. It is refused where an erasure would be.
+     * Returns false otherwise, as if no node archives, or one is silent or has the alarm ARCHIVE. A restoration may
+     * then bring the record back. It is refused where an erasure would be.
      */
     public boolean awaitArchive(String dataset, long index) {
         return awaitArchive(dataset, index, Duration.ofSeconds(30));

@@ -559,6 +559,13 @@ public final class ClientTest {
         check(kho.awaitArchive("d", 3) && node.count("STEWARD") == 3, "stored");
         check(!kho.awaitArchive("d", 3, Duration.ZERO), "alarm");
         check(!kho.awaitArchive("d", 3, Duration.ZERO), "silent");
+        node.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.STEWARD.number) return false;
+            peer.send(Opcode.STEWARD_REPLY, frame.stream,
+                    new Output(64).u8(7).u32(2).string16("members").u8(6).u32(0).string16("silent").u8(6).u32(0));
+            return true;
+        };
+        check(!kho.awaitArchive("d", 3) && node.count("STEWARD") == 6, "no archive");
     }
 
     private static final Map<String, String> FIELDS = Map.of("name", "a");
