@@ -157,7 +157,9 @@ import Testing
         try kho(extract + " --fields nmae", status: 65)
         let advice = try kho(extract + " --fields name").errors
         #expect(advice.contains("--fill name") && advice.contains("may be another person's"))
-        #expect(try json("import people -f old.jsonl --exact --fill name --context owner")["written"] == 2)
+        let fill = "import people -f old.jsonl --exact --fill name --context owner"
+        #expect(try kho(fill + " --dry-run").errors.contains("names no person"))
+        #expect(try json(fill)["written"] == 2)
         let expected = """
             {"id":"k1","so":"corrected","name":"old"}
             {"id":"k3","so":"s3","name":"newer"}

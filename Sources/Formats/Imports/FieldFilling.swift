@@ -55,6 +55,7 @@ package final class FieldFilling: RecordSource {
     private static let needsAll: String = "only a caller that sees every field of every record can fill a field"
     private static let otherPerson: String =
         "the record has another person's number now; if that was a correction, correct this line too"
+    private static let noPerson: String = "the record has no person's number to compare; fill that field too"
 
     /// For `ImportOptions.plannedWrite`: an update whose condition protects what was written after the scan.
     package var plannedWrite: @Sendable (MappedRecord) -> WriteOperation {
@@ -79,7 +80,8 @@ package final class FieldFilling: RecordSource {
             record.values.removeAll { !empty.contains($0.0) || $0.1 == Value.null }
             if let target, !record.values.isEmpty {
                 guard let stated, stated.1 != target.person else { return (row.line, .record(record)) }
-                return (row.line, .rejected([Reject(line: row.line, rule: .refused, message: Self.otherPerson)]))
+                let message = target.person == Value.null ? Self.noPerson : Self.otherPerson
+                return (row.line, .rejected([Reject(line: row.line, rule: .refused, message: message)]))
             }
             skipped += 1
             if !empty.isEmpty { leftEmpty += 1 }

@@ -164,6 +164,10 @@ struct ImportCommand: AsyncParsableCommand {
             }
             if !fields.contains(field) { fields.append(field) }
         }
+        // The extract relies on the dataset of its moment, which may have had one.
+        if dataset.summary?.person == nil {
+            StandardStreams.warn("the dataset names no person, so a record that is somebody else's now is filled too")
+        }
         do throws(KhoError) {
             return try await FieldFilling.scan(
                 fields, of: dataset, by: client, timeout: transfer.timeout.duration, for: input.records)
