@@ -80,7 +80,12 @@ extension ClusterStatus {
             return Summary(.warn, [warning])
         }
         var reasons = ["reads of personal data are logged"]
-        if let day = erasureHealth.lastDay { reasons.append("erased records stay on the nodes until \(day.text)") }
+        if let day = erasureHealth.lastDay {
+            reasons.append("erased records stay on the nodes until \(day.text)")
+            if nodes.contains(where: { $0.replica?.rewrite?.storesChanges == true }) {
+                reasons.append("stored changes keep their keys longer")
+            }
+        }
         return Summary(.yes, reasons)
     }
 
