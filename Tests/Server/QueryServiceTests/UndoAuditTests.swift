@@ -11,8 +11,10 @@ import Wire
             let notice: Document = ["dataset": "houses", "since": 7, "until": 9, "records": 2]
             let terms: Document = ["since": 7, "until": 9, "records": 2]
             let policy = all.policyIndex
-            #expect(try await all.own.refusal(of: .undo, notice) == nil)
-            #expect(try await all.tax.refusal(of: .undo, notice)?.code == .denied)
+            let owners = try await all.own.refusal(of: .undo, notice)
+            let others = try await all.tax.refusal(of: .undo, notice)
+            #expect(owners == nil)
+            #expect(others?.code == .denied)
             let lines = all.lines
             #expect(lines.map(\.principal) == ["consumer/own/sys", "consumer/tax/sys"])
             #expect(lines.map(\.target) == ["dataset houses", "dataset houses"])
