@@ -15,7 +15,10 @@ import Testing
         cluster.extraConfiguration = "\n[consensus]\ntick_milliseconds = 20\n[backup]\nkey = \"../backup.key\"\n"
         try cluster.makeAuthority()
         try cluster.makeNodes(storage: 3, query: 3)
+        try cluster.command(["node", "backup-key", key])
     }
+
+    var key: String { cluster.folder + "/backup.key" }
 
     func end() {
         cluster.killAll()
@@ -80,6 +83,8 @@ extension ProcessTests {
         let sites = try Sites()
         defer { sites.end() }
         try await sites.form()
+        // Without a quorum it checks a fence with the catalogue of its last checkpoint.
+        _ = sites.cluster.stop("n4")
         sites.cluster.killAll()
         try sites.recover("n2")
         let old = try #require(try sites.ledger("n2").predecessors.first).cluster
@@ -101,6 +106,8 @@ extension ProcessTests {
         sites.cluster.killAll()
         try sites.start("n1", "n4")
         try await sites.until("agency list", at: "n1", status: 1, says: "this node is fenced by cluster")
+        let backup = "node backup n1 \(sites.cluster.folder)/b.kho"
+        #expect(try sites.kho(backup, at: "n1").errors.contains("its data is of"))
 
         #expect(try sites.kho("cluster unfence", at: "n1").status == 64)
         try await sites.until("cluster unfence --yes", at: "n1")
@@ -116,23 +123,28 @@ extension ProcessTests {
         try await wait(for: "no unfenced caller", seconds: 30) {
             try !sites.kho("cluster health", at: "n2").output.contains("is not fenced")
         }
+
+        _ = sites.cluster.stop("n1")
+        sites.cluster.killAll()
+        let recovery = try sites.kho("node recover --dry-run --config \(try sites.node("n1").configuration)", at: "n1")
+        #expect(recovery.status == 1)
+        #expect(recovery.errors.contains("which has fenced this node"))
     }
 
-    @Test func neitherATrialNorARemovedMemberStopsTheRunningCluster() async throws {
+    @Test func noTrialStopsTheRunningCluster() async throws {
         let sites = try Sites()
         defer { sites.end() }
-        let key = sites.cluster.folder + "/backup.key"
         let backup = sites.cluster.folder + "/b.kho"
-        try sites.cluster.command(["node", "backup-key", key])
         try await sites.form()
         try await sites.until("node backup n1 \(backup)", at: "n1")
-        try sites.cluster.command(["node", "restore", backup, "--key", key, "--config", sites.node("n3").configuration])
+        let spare = try sites.node("n3").configuration
+        try sites.cluster.command(["node", "restore", backup, "--key", sites.key, "--config", spare])
         try sites.start("n3")
         #expect(try await sites.add("n5", at: "n3").contains("is a trial and stops nothing"))
 
-        try await sites.until("member remove n2 --yes", at: "n1")
-        try await sites.until("cluster verify --quick", at: "n1")
+        // The running cluster calls this one, which has its standby's address.
         try sites.recover("n2", "--force")
+        try await sites.until("cluster health", at: "n2", status: 2, says: "is not fenced")
         #expect(try await sites.add("n6", at: "n2").contains("is a trial and stops nothing"))
 
         for name in ["n2", "n3"] { #expect(try sites.ledger(name).fences.isEmpty) }

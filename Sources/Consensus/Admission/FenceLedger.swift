@@ -38,6 +38,10 @@ package struct FenceLedger: Equatable, Sendable {
         fences.filter { $0.cluster == cluster && !$0.isLifted }.sorted { $0.time > $1.time }
     }
 
+    /// Whether a node of this cluster tells the ledger again and again: it has a statement on the cluster itself. A
+    /// member may have lost the message, or lacked the signer in its catalogue.
+    package func isRepeated(in own: ClusterID) -> Bool { fences.contains { $0.cluster == own } }
+
     /// Whether the ledger has this statement, or one that supersedes it.
     package func knows(_ fence: Fence) -> Bool { fences.contains { $0.hasSubject(of: fence) && !fence.supersedes($0) } }
 

@@ -21,7 +21,12 @@ extension World {
         keep(ledger, at: node)
     }
 
-    /// Sends a ledger to all other nodes. A node does so after a change, and when it has connected.
+    /// What nodes do once a second.
+    func repeatLedgers() {
+        for node in nodes where ledger(of: node).isRepeated(in: cluster) { tell(ledger(of: node), from: node) }
+    }
+
+    /// Sends a ledger to all other nodes.
     func tell(_ ledger: FenceLedger, from node: SimulatedNode) {
         guard node.isUp, !ledger.isEmpty else { return }
         for other in nodes where other !== node {

@@ -22,11 +22,11 @@ import Testing
         return fence
     }
 
-    /// Lets an election timeout pass after `step`, so often or until `isDone`. All nodes tell their ledgers each time.
+    /// Lets an election timeout pass after `step`, so often or until `isDone`.
     private func run(_ world: World, rounds: Int, until isDone: () -> Bool = { false }, step: () -> Void = {}) {
         for _ in 0..<rounds where !isDone() {
             step()
-            for node in world.nodes { world.tell(world.ledger(of: node), from: node) }
+            world.repeatLedgers()
             world.run(until: world.time + world.settings.electionNanoseconds) { true }
         }
     }

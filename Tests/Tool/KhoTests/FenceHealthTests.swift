@@ -18,7 +18,6 @@ import Testing
         #expect(look([status, status]).unfencedPredecessors.count == 1)
         status.callers = [.init("n1", of: "7c"), .init("q1", of: "7c")]
         let called = look([FenceStatus(), status, status])
-        #expect(called.isCalled(by: "7c"))
         #expect(called.checks.contains { $0.name == "fence" && !$0.holds })
         #expect(called.fence?.finding.hasSuffix("run kho cluster fence 7c or stop n1, q1") == true)
     }

@@ -118,9 +118,8 @@ package final class FenceKeeper: Sendable {
         var isClosed = wasClosed
         for await _ in wakes.stream {
             if !state.withLock({ $0.isSaved }) { queue.async { [self] in _ = save() } }
+            if ledger.isRepeated(in: cluster) { tellMembers() }
             if isFenced {
-                // A member may have lost the message, or lacked the signer in its catalogue.
-                tellMembers()
                 if !isClosed { await query?.drain(because: .fence) }
                 isClosed = true
             } else if isClosed {

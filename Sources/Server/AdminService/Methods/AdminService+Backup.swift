@@ -44,12 +44,14 @@ extension AdminService {
         } catch { throw failure(error, stack) }
         let (number, header) = begun
         let time = header.time.milliseconds
-        let moment = isMember ? BackupLedger.moment(logTime: time, staleness: staleness, now: now) : nil
+        // A fenced single voter confirms its own state, but the successor has the later writes.
+        let isFenced = stack.fences.isFenced
+        let moment = isMember && !isFenced ? BackupLedger.moment(logTime: time, staleness: staleness, now: now) : nil
         if let moment { stack.backups.begin(number, moment: moment, isConfirmed: request.confirms) }
         return BackupStart(
             name: identity.name, backup: Int64(number), appliedIndex: Int64(header.applied.index.rawValue), entries: Int64(header.entries),
             origin: .init(cluster: identity.clusterName, clusterID: cluster.description, time: time, isMember: isMember, isCurrent: moment != nil),
-            mayLackWrites: !hasAllWrites)
+            mayLackWrites: isFenced || !hasAllWrites)
     }
 
     /// Waits until the state has every acknowledged write; false if no leader confirms that. A restarted node is back

@@ -12,10 +12,10 @@ extension FenceLedger {
         let bytes: [UInt8]
         do throws(FileError) { bytes = try FileAccess.bytes(path) } catch { throw .file(error) }
         let body = Array(bytes.dropFirst(4))
-        guard checksummed(body) == bytes else { throw .damaged(path: path, what: "the checksum does not fit") }
-        do throws(DecodingError) { return try FenceLedger(decoding: body) } catch {
-            throw .damaged(path: path, what: "\(error)")
+        guard checksummed(body) == bytes, let ledger = try? FenceLedger(decoding: body) else {
+            throw .damaged(path: path, what: "remove only this file, and the other members tell the fences again")
         }
+        return ledger
     }
 
     /// Writes the ledger durably.

@@ -23,7 +23,7 @@ package struct Fencing {
         for predecessor in status.unfencedPredecessors {
             let id = predecessor.clusterID
             guard let cluster = ClusterID(id) else { continue }
-            if !status.isCalled(by: id), await hasLeader(predecessor) {
+            if await hasLeader(predecessor) {
                 StandardStreams.note("the old cluster \(id) still runs, so this one is a trial and stops nothing")
                 StandardStreams.note("if it is no trial, stop the old nodes, and run kho cluster fence \(id)")
                 continue
@@ -57,8 +57,9 @@ package struct Fencing {
         let nodes = status.voters.filter { $0.answer != nil }
         let answers = await administration.askAll(nodes.compactMap(\.endpoint), .nodeFence, request)
         let names = answers.compactMap { try? $0.get().name }
-        if names.isEmpty, case .failure(let error)? = answers.first { throw CommandError(error) }
-        return names
+        guard names.isEmpty else { return names }
+        if case .failure(let error)? = answers.first { throw CommandError(error) }
+        throw status.explanation(of: CommandError(KhoError.timedOut))
     }
 
     /// Lifts the fences on the cluster of `status`. Members that do not answer hear of it from the others.
@@ -71,6 +72,17 @@ package struct Fencing {
                 if case .failure(let error) = answer { throw CommandError(error) }
             }
         }
+    }
+
+    /// Why the data of a stopped node must not begin a new cluster; nil unless the node is fenced.
+    package static func obstacle(toRecovering directory: String, of cluster: ClusterID) -> CommandError? {
+        guard let fence = (try? FenceLedger.open(in: directory))?.inForce(on: cluster).first else { return nil }
+        let successor = fence.successor.description
+        return CommandError(
+            ErrorCode.refused.rawValue,
+            "this cluster lacks all writes, revocations and erasures of cluster \(successor)",
+            details: ["--force begins a new cluster regardless"],
+            remedy: "use the data of that cluster, which has fenced this node")
     }
 
     private func signed(_ statement: Fence) throws(CommandError) -> FenceRequest {

@@ -19,9 +19,6 @@ extension ClusterStatus {
 
     var unfencedPredecessors: [FenceStatus.Predecessor] { listed { $0.predecessors } }
 
-    /// Whether a node of that cluster takes an address of this one for a member's, and is not fenced.
-    func isCalled(by cluster: String) -> Bool { listed { $0.callers }.contains { $0.clusterID == cluster } }
-
     /// Fails if this cluster is fenced, or another that is not fenced calls it. Nil otherwise.
     var fence: Check? {
         if let successor = successorsOfFences.first {

@@ -51,7 +51,7 @@ extension ClusterCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            let status = try await ClusterStatus.take(administration)
+            let status = try await ClusterStatus.take(administration).warningOfOtherClusters()
             if let successor = status.successorsOfFences.first?.clusterID {
                 StandardStreams.warn("this cluster lacks all writes, revocations and erasures of cluster \(successor)")
                 if !yes {
