@@ -1,3 +1,4 @@
+import Catalogue
 import Core
 import Harness
 import JSON
@@ -41,7 +42,7 @@ extension ProcessTests {
             try FileAccess.replace(small.folder + "/first.kho", FileAccess.bytes(backup.path))
             words = restore + [configured, small.folder + "/first.kho"]
         case .recovery:
-            try Self.makeSurvivor(node, of: archive, through: moment)
+            try Self.makeSurvivor(node, of: archive, with: archive.log.filter { $0.index <= moment })
             words = ["node", "recover", "--config", configured, "--cluster", archive.name]
         }
         let result = try small.cluster.run(words + ["--timeout", "1s", "-o", "json"])
@@ -53,10 +54,28 @@ extension ProcessTests {
         #expect(violations == [], "\(result.errors)")
     }
 
-    /// Writes the directory of a member whose log ends at this index, and whose state has half of it.
-    private static func makeSurvivor(_ node: LocalCluster.Node, of archive: TestArchive, through last: LogIndex) throws
+    @Test func aGrantThatTheClusterHasReplacedIsNotRecovered() async throws {
+        let small = try SmallCluster(configuration: "[storage]\nsegment_size = \"16MiB\"\nlow_space = \"1MiB\"\n")
+        defer { small.end() }
+        let archive = try TestArchive(name: small.cluster.name)
+        try archive.fill(through: 20)
+        try archive.piece(1...20)
+        let opening = CatalogueChange(kind: .dataset, document: ["code": "houses", "class": "open"])
+        var entries = Array(archive.log.prefix(15))
+        entries[14].term = Term(entries[14].term.rawValue + 1)
+        entries[14].payload = Command.catalogue(.init(actor: TestArchive.administrator, change: opening)).encoded()
+        let node = try small.storage
+        try Self.makeSurvivor(node, of: archive, with: entries)
+        let source = ["--archive", archive.folder, "--backup-key", archive.keyFile, "--timeout", "1s"]
+        let result = try small.cluster.run(
+            ["node", "recover", "--config", node.configuration, "--cluster", archive.name] + source)
+        #expect(result.status == 0, "\(result.errors)")
+        #expect(result.output.contains("open→sharedOnRequest"))
+    }
+
+    /// Writes the directory of a member that has these entries, and whose state has half of them.
+    private static func makeSurvivor(_ node: LocalCluster.Node, of archive: TestArchive, with entries: [LogEntry]) throws
     {
-        let entries = archive.log.filter { $0.index <= last }
         let id = NodeID(1)
         let incarnation = Incarnation(1)
         let member = Membership.Member(
@@ -77,7 +96,7 @@ extension ProcessTests {
             directory: node.dataFolder + "/log",
             identity: LogIdentity(cluster: archive.cluster, node: id, incarnation: incarnation),
             options: LogOptions(segmentBytes: 16 << 20, lowSpaceBytes: 1 << 20))
-        try log.append(entries, hardState: HardState(term: entries[0].term))
+        try log.append(entries, hardState: HardState(term: entries[entries.count - 1].term))
         try log.sync()
     }
 }

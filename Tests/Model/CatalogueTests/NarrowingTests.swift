@@ -108,6 +108,32 @@ import Testing
         #expect(restored.agreement(code: "tt")?.state == .suspended)
     }
 
+    @Test mutating func anOwnersConditionOnALaterFieldIsOverruledOnlyByALetter() throws {
+        let extra: Document = ["name": "extra", "kind": "string", "sensitivity": "public"]
+        try change(.dataset, ["code": "d", "fields": [["name": "name"], ["name": "note"], extra]])
+        let steward = try #require(later.principal(path: "a/sys")).id
+        let command = StewardCommand(verb: .approve, document: ["code": "tt", "where": "extra = 'x'"])
+        _ = try later.perform(command, by: steward, at: LogIndex(3), time: Self.time)
+        narrow()
+        #expect(!approves("ops/admin"))
+        #expect(approves("ops/admin", reference: "1/CV"))
+    }
+
+    @Test mutating func aDeletedDatasetComesBackForItsOwnerAlone() throws {
+        try change(.agreement, ["code": "tt"], .revoke)
+        try change(.dataset, ["code": "d"], .delete)
+        narrow()
+        #expect(restored.dataset(code: "d")?.sharing == .sharedOnRequest)
+        #expect(restored.agreement(code: "tt")?.state == .suspended)
+    }
+
+    @Test mutating func aLaterPersonIsTakenOver() throws {
+        let fields: Document = [["name": "name"], ["name": "note", "sensitivity": "personal"]]
+        try change(.dataset, ["code": "d", "fields": fields, "person": "note"])
+        narrow()
+        #expect(restored.dataset(code: "d")?.personName == "note")
+    }
+
     @Test mutating func anOpenedDatasetShowsNeitherMoreFieldsNorMoreReaders() throws {
         try change(.dataset, ["code": "d", "class": "open"])
         narrow()

@@ -80,7 +80,7 @@ package final class RandomHistory {
             ["name": "note", "kind": "string", "sensitivity": "public"],
         ]
         let sharing: Document = pick(["open", "sharedByDefault", "sharedOnRequest"])
-        try archive.change(.dataset, ["code": "houses", "class": sharing, "fields": .array(fields)])
+        try archive.change(.dataset, ["code": "houses", "class": sharing, "changes": true, "fields": .array(fields)])
         try archive.change(
             .dataset,
             ["code": "lanes", "owner": "a", "class": "open", "fields": .array(Array(fields.dropFirst()))])
@@ -89,7 +89,7 @@ package final class RandomHistory {
                 .agreement,
                 [
                     "code": .string(code), "dataset": "houses", "consumer": .string(consumer), "purpose": "tests",
-                    "actions": ["get", "scan", "write"], "fields": ["name", "xa", "note"],
+                    "actions": ["get", "scan", "watch", "write"], "fields": ["name", "xa", "note"],
                 ])
         }
         for number in 0..<6 { try write("k\(number)", isErasure: false) }
@@ -143,9 +143,10 @@ package final class RandomHistory {
 
     private func changeAgreement(_ code: Document) throws {
         let names = try archive.catalogue.dataset(code: "houses")?.schema.fields.map(\.name) ?? []
-        let actions = ["get", "scan", "count", "write"].filter { _ in pick([true, true, false]) }
+        let actions = ["get", "scan", "count", "watch", "write", "probe"].filter { _ in pick([true, true, false]) }
         let fields = names.filter { _ in pick([true, true, false]) }
         let ends: [Document] = [.null, .null, .string(TimestampText.write(archive.now + 86_400_000))]
+        let starts: [Document] = [.null, .null, .string(TimestampText.write(archive.now + 3_600_000))]
         let limits: [Document] = [.null, .null, .int(10), .int(100)]
         let consumers: [Document.Member] = [
             .init("consumer", .string(pick(Self.systems))), .init("consumerAgency", "b"),
@@ -154,6 +155,7 @@ package final class RandomHistory {
             "code": code, "dataset": "houses", "purpose": "tests", "where": pick(Self.conditions),
             "actions": .array(actions.map { Document.string($0) }), "until": pick(ends), "recordsADay": pick(limits),
             "fields": .array(fields.map { Document.string($0) }), "reference": .string("\(archive.last)/CV"),
+            "from": pick(starts),
         ]
         let isNew = try archive.catalogue.agreement(code: code.string ?? "") == nil
         let consumer: [Document.Member] = isNew || pick([true, false, false]) ? [pick(consumers)] : []
@@ -171,6 +173,7 @@ package final class RandomHistory {
         let changes: [Document.Member] = [
             .init("class", pick(classes)), .init("class", pick(classes)), .init("owner", pick(owners)),
             .init("fields", .array(graded)), .init("fields", .array(kept + [extra])), .init("removed", ["note"]),
+            .init("changes", .bool(pick([true, false]))),
         ]
         let code: Document = pick([true, true, true, false]) ? "houses" : "lanes"
         if code == "lanes", pick([true, false]) {

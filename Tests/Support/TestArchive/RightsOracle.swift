@@ -50,7 +50,8 @@ struct RightsOracle {
         let existing = end.dataset(dataset.id)?.schema.mask ?? FieldMask.none
         var all: [String] = []
         for grant in plan.grants {
-            let actions = Actions.names.filter { grant.actions.contains($0.1) }.map { $0.0 }
+            let served = dataset.keepsChanges ? grant.actions : grant.actions.subtracting(.watch)
+            let actions = Actions.names.filter { served.contains($0.1) }.map { $0.0 }
             let counts: [UInt32] = [1, 50, 500].filter { $0 <= grant.recordsADay ?? UInt32.max }
             for record in [["xa": "1", "extra": "2"], ["xa": "2", "extra": "2"], ["xa": "3", "extra": "1"]] {
                 if let condition = grant.condition, !Self.holds(condition.root, record, dataset.schema) { continue }

@@ -15,6 +15,9 @@ import Testing
         for name in names + ["q1-audit.jsonl"] { try FileAccess.replace(extracted + "/" + name, [1, 2]) }
         try FileAccess.replace(back.folder + "/" + names[1], [1])
         try FileAccess.replace(back.folder + "/" + names[2], [1, 2, 3])
+        let compressed = LogFile(log: 7, number: 4).name
+        try FileAccess.replace(extracted + "/" + compressed, [1, 2])
+        try FileAccess.replace(back.folder + "/" + compressed + ".gz", [1])
         #expect(try back.take(from: extracted) == 2)
         let sizes = try names.map { try FileAccess.bytes(back.folder + "/" + $0).count }
         #expect(sizes == [2, 2, 3])

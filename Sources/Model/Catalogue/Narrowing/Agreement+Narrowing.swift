@@ -20,9 +20,16 @@ extension Catalogue {
         new = common ?? old
         new.pauses = old.pauses.narrowed(to: end.pauses)
         new.takeState(of: end)
-        if common == nil, new.state == .approved || new.state == .proposed { new.suspend(nil, forOwner: false) }
+        if common == nil, new.state != .revoked {
+            // Its terms are still the wider ones, so approving them overrules whoever narrowed them.
+            let stamp = new.isSuspendedBySteward ? new.suspended : nil
+            new.suspend(stamp, forOwner: end.isOwnersDecision)
+        }
         if new.state != old.state { new.answered = old.answered ?? end.answered }
-        if new != old, end.isOwnersDecision { new.keepOwnersDecision(of: end) }
+        if new != old, end.isOwnersDecision { new.rememberLetters(of: end) }
+        // An old file must not widen what the owner has decided, nor its `*` grant what was taken away.
+        if end.isOwnersDecision { new.isOwnersDecision = true }
+        if old.starBound == 0, end.starBound != 0 { new.starBound = dataset.nextField }
         return new
     }
 
@@ -106,9 +113,8 @@ extension Agreement {
         ownersWord = .suspension
     }
 
-    /// Neither an old file nor a letter that was used meanwhile overrules what the owner has decided.
-    fileprivate mutating func keepOwnersDecision(of end: Agreement) {
-        isOwnersDecision = true
+    /// A letter that was used meanwhile is no new one.
+    fileprivate mutating func rememberLetters(of end: Agreement) {
         for letter in end.pastReferences + [end.reference].compactMap({ $0 }) {
             if isNew(reference: letter), pastReferences.count < Limits.pastReferences { pastReferences.append(letter) }
         }

@@ -1,7 +1,7 @@
 import Core
 
 /// Narrows a restored catalogue to a later one: afterwards nobody has a right that the later one denies, apart from
-/// rights to the fields and datasets that it has deleted.
+/// rights to the fields that it has deleted, and the owners' to its deleted datasets.
 ///
 /// Objects are matched by their codes, since the later catalogue may be another cluster's. No object is removed, and
 /// none is added that grants something, but for an administrator where no other is left.
@@ -16,10 +16,15 @@ extension Catalogue {
         }
         keepAnAdministrator(of: later.administrators.isEmpty ? old : later)
         for dataset in old.datasets {
-            guard let end = later.dataset(code: dataset.code) else { continue }
-            var new = dataset.narrowed(to: end)
-            // The owner of a dataset that was made again never had these records.
-            if end.id == dataset.id, let owner = later.agency(end.owner) { new.owner = adopt(owner) }
+            let end = later.dataset(code: dataset.code)
+            var new = end.map { dataset.narrowed(to: $0) } ?? dataset
+            if let end, end.id == dataset.id, let owner = later.agency(end.owner) {
+                new.owner = adopt(owner)
+            } else {
+                // It was deleted, and may have been closed before. Whoever made it again never had these records.
+                new.sharing = .sharedOnRequest
+                new.listed = false
+            }
             if new != dataset { put(new) }
         }
         for agreement in old.agreements {
@@ -31,7 +36,7 @@ extension Catalogue {
             let id = revocation(of: end.name.description)?.id ?? RevocationID(nextID)
             put(Revocation(id: id, name: end.name, before: end.before))
         }
-        narrowRules(to: later.rules)
+        narrowRules(to: later)
         rememberWithdrawals(of: later)
         let all = changedObjects(since: old) + changedWithdrawals(since: old)
         if !all.isEmpty { changed(at: index) }
@@ -79,8 +84,11 @@ extension Catalogue {
         return new.id
     }
 
-    private mutating func narrowRules(to end: Rules?) {
-        let unnamed = (end?.unnamed ?? []).filter { agency(code: $0) != nil }
+    private mutating func narrowRules(to later: Catalogue) {
+        let end = later.rules
+        let unnamed = end?.unnamed ?? []
+        // The old logs have the reads of an agency that was made later.
+        for agency in later.agencies where unnamed.contains(agency.code) { _ = adopt(agency) }
         guard rules != nil || !unnamed.isEmpty else { return }
         var new = rules ?? Rules(id: RulesID(nextID), code: end?.code ?? "")
         new.publish.removeAll { end?.publish.contains($0) != true }
@@ -93,7 +101,10 @@ extension Catalogue {
     private mutating func rememberWithdrawals(of later: Catalogue) {
         guard level.keepsWithdrawals else { return }
         var taken = later.withdrawals.values.sorted { $0.number < $1.number }
-        taken += later.agreements.filter { $0.state != .approved && $0.state != .proposed }.map { Withdrawal($0) }
+        for agreement in later.agreements where agreement.state != .approved && agreement.state != .proposed {
+            let isRevoked = agreement.state == .revoked
+            taken.append(Withdrawal(number: 0, kind: .agreement, code: agreement.code, isRevoked: isRevoked))
+        }
         for principal in later.principals where !principal.active {
             taken.append(Withdrawal(number: 0, kind: .principal, code: later.path(of: principal.id)))
         }

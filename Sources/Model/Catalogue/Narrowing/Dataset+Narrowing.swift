@@ -15,8 +15,19 @@ extension Dataset {
         new.keySensitivity = max(keySensitivity, end.keySensitivity)
         new.sharing = new.sharingWithin(end)
         new.listed = listed && end.listed
+        new.keepsChanges = keepsChanges && end.keepsChanges
         new.pauses = pauses.narrowed(to: end.pauses)
+        if person == nil { new.person = samePerson(as: end) }
         return new
+    }
+
+    /// Without it, reads would be missing from that person's answer.
+    private func samePerson(as end: Dataset) -> Person? {
+        guard case .field(let number)? = end.person else { return end.person }
+        guard let field = schema.field(number), field.kind == .string, let later = end.schema.field(number),
+            end.counterparts(of: field, in: self).contains(later)
+        else { return nil }
+        return .field(number)
     }
 
     /// The fields that a field of an earlier dataset may have become. Another cluster may have given it another number.
@@ -30,7 +41,7 @@ extension Dataset {
         var common = DatasetClass.sharedOnRequest
         if sharing == end.sharing || (sharing == .sharedByDefault && end.sharing == .open && internals.isEmpty) {
             common = sharing
-        } else if sharing == .open, end.sharing == .sharedByDefault, id == end.id,
+        } else if sharing == .open, end.sharing == .sharedByDefault,
             internals.allSatisfy({ end.schema.field($0.id) != nil })
         {
             common = .sharedByDefault
@@ -42,10 +53,15 @@ extension Dataset {
 }
 
 extension Pauses {
-    /// The later pause, unless this one covers it. A cancellation gives rights back, and is not taken over.
+    /// The later pause, unless this one covers it and is as hard to cancel.
+    /// A cancellation gives rights back, and is not taken over.
     func narrowed(to end: Pauses) -> Pauses {
         guard let pause = end.last else { return self }
-        if let last, last.from <= pause.from, pause.until <= last.until { return self }
-        return end
+        guard let last, last.from <= pause.from, pause.until <= last.until,
+            last.announced.isBySteward == pause.announced.isBySteward
+        else { return end }
+        var kept = self
+        kept.letters = end.letters
+        return kept
     }
 }

@@ -30,7 +30,7 @@ extension ClusterStatus {
             if let count = log.missingFiles, let first = log.firstMissingFile {
                 let path: String = log.folder + "/" + first
                 faults.append("\(name) lacks files of its log (\(count), the first is \(path))")
-                faults.append("mount the disk or put the files back there: kho archive logs --put-back")
+                faults.append("mount the disk or put the files back there: kho archive logs ARCHIVE --put-back CONFIG")
             } else if log.wasBroken {
                 faults.append("\(name) has found files of its log changed: kho disclosure verify")
             }

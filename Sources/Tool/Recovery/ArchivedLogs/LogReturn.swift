@@ -32,7 +32,10 @@ package struct LogReturn {
             for file in try LogFile.all(in: extracted, on: disk) {
                 let source = extracted + "/" + file.name
                 let target = folder + "/" + file.name
-                guard Self.size(of: source) > Self.size(of: target) else { continue }
+                // A node compresses only a file that has all its marked lines.
+                guard FileAccess.isMissing(target + ".gz"), Self.size(of: source) > Self.size(of: target) else {
+                    continue
+                }
                 chmod(source, 0o640)
                 try give(source)
                 try disk.rename(source, to: target)

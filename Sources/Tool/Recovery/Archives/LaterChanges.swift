@@ -20,7 +20,11 @@ package struct LaterChanges {
             let (kind, code): (ObjectKind, String) = (object.kind, object.code)
             let before: Document? = old.document(of: kind, code: code)
             let after: Document? = new.document(of: kind, code: code)
-            if before != after {
+            if kind == .dataset, before != nil, after != nil, old.dataset(code: code)?.id != new.dataset(code: code)?.id
+            {
+                // It was deleted and made again.
+                for change in ["- dataset", "+ dataset"] { add(kind.name, code, .init(change)) }
+            } else if before != after {
                 let effect: CatalogueResult.Effect = before == nil ? .created : after == nil ? .deleted : .updated
                 let found: CatalogueDifference = .init(effect, of: kind, code, from: old, to: new, at: time)
                 for line in found.lines.isEmpty ? [.init("~ changed")] : found.lines { add(kind.name, code, line) }

@@ -57,10 +57,13 @@ package struct RepeatedChanges {
         let added = after.map(\.name).filter { name in !before.contains { $0.name == name } }
         let document = Document.object(before + added.map { Document.Member($0, .null) })
         let name = "\(kind.name)-\(code.replacing("/", with: "+")).yaml"
-        files.append((name: name, bytes: Array(YAMLWriter.text(ObjectFile.written(document, kind: kind)).utf8)))
+        let needsLetter = kind == .agreement && new.agreement(code: code)?.isOwnersDecision == true
+        let advice = "# the owner has decided them; write the number of its new letter as reference\n"
+        let text = (needsLetter ? advice : "") + YAMLWriter.text(ObjectFile.written(document, kind: kind))
+        files.append((name: name, bytes: Array(text.utf8)))
         let path = folder + "/" + name
-        let command: Message = "kho apply -f \(shell: path)"
-        return [command.description]
+        let commands: [Message] = ["editor \(shell: path)", "kho apply -f \(shell: path)"]
+        return commands.dropFirst(needsLetter ? 0 : 1).map(\.description)
     }
 
     private func verbs(_ kind: ObjectKind, _ code: String) -> [String] {

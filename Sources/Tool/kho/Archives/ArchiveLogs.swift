@@ -4,6 +4,7 @@ import Console
 import Core
 import NodeFiles
 import Recovery
+import Standalone
 
 extension ArchiveCommand {
     /// `kho archive logs`
@@ -38,7 +39,9 @@ extension ArchiveCommand {
             }
             var home: NodeConfiguration?
             if let putBack { home = try NodeConfiguration.loadForCommand(putBack) }
-            let place = try archive.place(directory)
+            let place = try ArchivePlace(
+                folder: directory ?? home?.archive?.folder, key: archive.key.path ?? home?.backupKey
+            ) { () throws(CommandError) in try Settings.current(Reach(), contextName: archive.context.context) }
             var logs: LogExtraction = try .init(
                 place.folder, key: NodeCommand.SealedFile.key(at: place.key), cluster: archive.choice.id(),
                 node: node ?? home?.name)

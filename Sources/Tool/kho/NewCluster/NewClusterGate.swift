@@ -50,7 +50,7 @@ struct NewClusterGate {
     }
 
     /// False if the source can be taken as it is, without a copy.
-    var changesState: Bool { gate.changesState }
+    var changesState: Bool { gate.changesState || archives.hasReplacedEntries }
 
     /// The members of the source's cluster at the archive's end; nil if the source is that end.
     var laterMembership: Membership? {

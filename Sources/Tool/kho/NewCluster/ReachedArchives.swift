@@ -46,10 +46,14 @@ struct ReachedArchives {
     private(set) var source: NewClusterSource
     /// Those of the source's name that are not ignored, by the time of their ends.
     private(set) var clusters: [ArchivedCluster] = []
+    /// Whether a node has entries that its cluster has replaced. They may be grants.
+    private(set) var hasReplacedEntries: Bool = false
     private var inventories: [ArchiveInventory] = []
     private var notedEnds: [NotedEnd] = []
     /// The path of the key file.
     private let key: String?
+    /// The node's data directory.
+    private let data: String
 
     /// Lists the folders. One that is not named and cannot be read only causes a warning.
     init(
@@ -58,14 +62,17 @@ struct ReachedArchives {
     ) throws(CommandError) {
         self.source = source
         self.key = key
+        data = node.data
         switch source.kind {
         case .archive(let moment):
             inventories = [moment.inventory]
             notedEnds = moment.notedEnds
-        case .backup(let path): try list(Self.folder(of: path), isNamed: false)
+        case .backup(let path): try list(Self.folder(of: path), isNamed: false, isExpected: false)
         case .node: break
         }
-        if let folder = named ?? node.archive?.folder { try list(folder, isNamed: named != nil) }
+        if let folder = named ?? node.archive?.folder {
+            try list(folder, isNamed: named != nil, isExpected: !source.isArchive)
+        }
         var reach = ArchiveReach()
         for inventory in inventories { reach.add(inventory) }
         if case .backup(let path) = source.kind, let first = inventories.first {
@@ -75,17 +82,19 @@ struct ReachedArchives {
         clusters = reach.clusters.filter { $0.name == source.name && !ignored.contains($0.id.description) }
         if case .node(let tail) = source.kind, let replaced = own?.firstReplaced(among: tail) {
             self.source.last.index = replaced.previous
+            hasReplacedEntries = true
         }
     }
 
-    private mutating func list(_ folder: String, isNamed: Bool) throws(CommandError) {
+    /// - Parameter isExpected: whether to warn even if the folder has no pieces, as when it is not mounted.
+    private mutating func list(_ folder: String, isNamed: Bool, isExpected: Bool) throws(CommandError) {
         guard !inventories.contains(where: { Self.isSame($0.folder, folder) }) else { return }
         guard let key else { throw .usage("name the archive's directory, and its key with --backup-key") }
         // A folder with backups alone may also have those of other clusters and keys.
         let isArchive = isNamed || FileAccess.exists(folder + "/pieces")
         // A recovery has found that no old node commits any more.
         if case .node = source.kind {} else { LiveArchive.waitForOpenPieces(in: folder) }
-        notedEnds += NotedEnd.all(in: folder)
+        let notes = NotedEnd.all(in: folder)
         do throws(CommandError) {
             let secret = try NodeCommand.SealedFile.key(at: key)
             let inventory = try replaying { () throws(ReplayError) in
@@ -93,9 +102,10 @@ struct ReachedArchives {
             }
             if isArchive { ArchiveFault.warn(of: inventory.faults) }
             inventories.append(inventory)
+            notedEnds += notes
         } catch {
             if isNamed { throw error }
-            if isArchive { StandardStreams.warn(error.message) }
+            if isArchive || isExpected { StandardStreams.warn(error.message) }
         }
     }
 
@@ -154,6 +164,10 @@ struct ReachedArchives {
         let folder = best.inventory.folder
         StandardStreams.warn("\(folder) has an archive of this cluster that ends later, with \(best.end.phrase)")
         StandardStreams.note("to keep its writes too, restore it instead:")
+        if case .node = source.kind {
+            let move: Message = "mv \(shell: data) \(shell: data + ".old")"
+            StandardStreams.tell("  \(move.description)")
+        }
         let command: Message =
             "kho node restore \(shell: folder) --backup-key \(shell: key) --config \(shell: config)"
         let choice = best.inventory.clusters.count > 1 ? " --cluster-id \(best.cluster)" : ""
