@@ -74,7 +74,8 @@ extension ProcessTests {
     }
 
     /// Writes the directory of a member that has these entries, and whose state has half of them.
-    private static func makeSurvivor(_ node: LocalCluster.Node, of archive: TestArchive, with entries: [LogEntry]) throws
+    private static func makeSurvivor(_ node: LocalCluster.Node, of archive: TestArchive, with entries: [LogEntry])
+        throws
     {
         let id = NodeID(1)
         let incarnation = Incarnation(1)
