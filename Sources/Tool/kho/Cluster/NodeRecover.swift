@@ -111,7 +111,7 @@ extension NodeCommand {
                 try told { () throws(RestoreError) in try recovery.recover(clock: clock) { bar.update(Int($0)) } }
             }
             bar.finish()
-            try options.noteTime(for: configuration)
+            try options.noteTime(outcome.founding.time, after: found, in: configuration.data)
             passed.print(Self.report(outcome, found, configuration.name), to: output)
             archives.adviseLogs()
             NewClusterOptions.adviseBackup(configuration)

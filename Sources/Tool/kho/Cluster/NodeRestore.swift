@@ -141,7 +141,7 @@ extension NodeCommand {
                 try restore.restore(clock: clock) { bar.update(Int($0)) }
             }
             bar.finish()
-            try options.noteTime(for: configuration)
+            try options.noteTime(outcome.founding.time, after: former, in: configuration.data)
             let (index, time) = (outcome.founding.position.index, outcome.founding.time)
             let more: [Document.Member] = [
                 .init("name", .string(name)), .init("data", .string(configuration.data)),
