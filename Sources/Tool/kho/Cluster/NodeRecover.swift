@@ -79,7 +79,9 @@ extension NodeCommand {
             let archives = try ReachedArchives(
                 after: NewClusterSource(.node(tail: tail), of: found), named: later.archive, orOf: configuration,
                 key: backupKey ?? configuration.backupKey, ignoring: ignored.ignoreErasuresOf)
-            let obstacle = members.obstacle(toRecovering: configuration.name)
+            let obstacle =
+                members.obstacle(toRecovering: configuration.name)
+                ?? Fencing.obstacle(toRecovering: configuration.data, of: found.id)
             if obstacle == nil || options.force {
                 try archives.offerLaterSource(config: config, mayAsk: cluster == nil && !options.dryRun)
             }
