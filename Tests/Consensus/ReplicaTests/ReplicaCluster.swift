@@ -284,14 +284,18 @@ final class ReplicaCluster {
     /// Waits until everybody has applied as much as the furthest, and compares what they hold.
     func expectEqualStates(_ nodes: [NodeID]? = nil) throws {
         let nodes = nodes ?? replicas.keys.sorted()
-        try wait("equal indexes") { Set(nodes.map { applied($0) }).count == 1 }
-        let figures = try nodes.map { node in
-            try #require(stores[node]).withReadView { view throws(StoreError) in
-                "\(view.state.position.index) " + (try view.figures()).map { "\($0.dataset) \($0.figures.records) \($0.figures.digest)" }.joined(separator: ";")
+        var states: [(index: LogIndex, figures: [String])] = []
+        // The index is read with the figures, since a node may commit between two looks.
+        try wait("equal indexes") {
+            states = nodes.compactMap { node in
+                try? stores[node]?.withReadView { view throws(StoreError) in
+                    let figures = try view.figures().map { "\($0.dataset) \($0.figures.records) \($0.figures.digest)" }
+                    return (view.state.position.index, figures)
+                }
             }
+            return states.count == nodes.count && Set(states.map(\.index)).count == 1
         }
-        // A time entry may come between two looks.
-        #expect(Set(figures.map { $0.split(separator: " ", maxSplits: 1).last ?? "" }).count == 1, "\(figures)")
+        #expect(Set(states.map(\.figures)).count == 1, "\(states)")
     }
 
     // MARK: A small world
