@@ -29,7 +29,8 @@ package struct RunChoice {
         let day = try WritePeriod(since: "24h", until: nil)
         let listed = try day.cluster(in: inventory, id: id)
         let (cluster, isBehind) = try await LiveArchive.settled(listed, in: inventory.folder, for: day)
-        let search = try WriteSearch(cluster, dataset: code, period: day, in: scratch, isBehind: isBehind)
+        let period = day.widened(in: cluster)
+        let search = try WriteSearch(cluster, dataset: code, period: period, in: scratch, isBehind: isBehind)
         for omission in search.omissions { StandardStreams.warn(omission) }
         let choice = RunChoice(search.runs, by: writer)
         guard !choice.runs.isEmpty else {

@@ -70,10 +70,18 @@ package struct WritePeriod: Sendable {
         } catch { throw CommandError(error) }
     }
 
+    /// This period, or from the beginning of the stretch on if the log's time lagged at `since`.
+    func widened(in cluster: ArchivedCluster) -> WritePeriod {
+        guard let stretch = cluster.laggingStretch(at: since) else { return self }
+        return WritePeriod(since: .index(stretch.start.index.next), until: until)
+    }
+
     /// The last archived index before the period. Throws if that cannot be restored, or if the log's time lagged at
     /// either bound.
     func base(in cluster: ArchivedCluster) throws(ReplayError) -> LogIndex {
-        do throws(ReplayError) { _ = try cluster.index(at: until) } catch { if case .lagging = error { throw error } }
+        for bound in [since, until] {
+            if let stretch = cluster.laggingStretch(at: bound) { throw .lagging(bound, stretch) }
+        }
         // The period may be in the piece that is still open.
         guard begins(by: cluster.end) else { return try cluster.index(at: .end) }
         if let first = cluster.periods.first?.start, first.index == LogIndex(0), begins(by: first) {

@@ -115,13 +115,20 @@ package struct ArchivedCluster: Sendable {
 
     /// The index of a restorable moment. A time at which the log's time lagged is refused.
     package func index(at moment: Moment) throws(ReplayError) -> LogIndex {
+        if let stretch = laggingStretch(at: moment) { throw .lagging(moment, stretch) }
         let period: ArchivePeriod = try period(at: moment)
         if case .index(let index) = moment { return index }
         guard case .time(let time) = moment else { return period.end.index }
-        let found: ArchivePoint = try lastEntry(by: time, in: period)
-        let stretch: ArchivePeriod? = LaggingStretch.around(found, in: period) { try? lastEntry(by: $0, in: period) }
-        if let stretch { throw .lagging(moment, stretch) }
-        return found.index
+        return try lastEntry(by: time, in: period).index
+    }
+
+    /// The stretch in which the log's time was behind the clocks at this moment: the last entry before it, and its last
+    /// archived one. A time after a period's end is in the stretch with which that period ends.
+    package func laggingStretch(at moment: Moment) -> ArchivePeriod? {
+        guard case .time(let time) = moment, let period = periods.last(where: { !$0.start.isAfter(moment) }),
+            let found = try? lastEntry(by: min(time, period.end.time), in: period)
+        else { return nil }
+        return LaggingStretch.around(found, in: period) { try? lastEntry(by: $0, in: period) }
     }
 
     /// The last entry that is not later than a time of the period. Bisects the pieces, and reads one of each node.
