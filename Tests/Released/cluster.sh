@@ -21,14 +21,14 @@ clock() {
     export CLOCK_SHIFT_SECONDS LD_PRELOAD=$scratch/clock.so
 }
 
-# clock_of ARCHIVE: sets the clock to the time of a release's data or small.tar.xz, as the table of README.md has it.
-# A release that is being made has no row yet.
+# clock_of ARCHIVE: sets the clock to a day after the time of a release's data or small.tar.xz in README.md, so that
+# the days that the commands ask for are over. A release that is being made has no row yet.
 clock_of() {
     local column=6 time=now listed
     [[ $1 != */data.tar.xz ]] || column=5 time=2026-11-01T00:10+07:00
     listed=$(awk -F ' *[|] *' -v commit="$(basename "$(dirname "$1")")" -v column=$column \
         '$3 == commit { print $column }' "$here/README.md")
-    clock "${listed:-$time}"
+    clock "${listed:-$time} + 1 day"
 }
 
 # extend_authority FOLDER: signs the CA's certificate again before its ten years end. Key, name and extensions stay.
