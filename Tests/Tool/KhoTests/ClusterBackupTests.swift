@@ -51,6 +51,19 @@ import Testing
         #expect(body["checks"]?.array?.last?["ok"] == Document.bool(true))
     }
 
+    @Test func theAdviceNamesAStorageNodeAndPrefersOneThatArchives() {
+        func node(archives: Bool) -> Result<Document, KhoError> {
+            var members = ClusterStatusTests.status("follower", applied: 1).members ?? []
+            members.append(.init("backups", BackupStatus(hasKey: true, ageSeconds: nil).document))
+            if archives { members.append(.init("archive", ArchiveStatus().document)) }
+            return .success(.object(members))
+        }
+        let second = ClusterStatusTests.look([node(archives: false), node(archives: true)])
+        let query = ClusterStatusTests.look([node(archives: false), node(archives: true)], learners: 1)
+        #expect(second.backup.finding.hasSuffix("kho node backup s2 FILE"))
+        #expect(query.backup.finding.hasSuffix("kho node backup s1 FILE"))
+    }
+
     @Test func aClusterWithoutBackupsIsWarned() {
         let keyless = BackupStatus(hasKey: false, ageSeconds: nil)
         #expect(check(keyless).hasPrefix("warn: no node that answers has a backup key"))

@@ -26,7 +26,10 @@ extension ClusterStatus {
             let findings: String = (keys + [finding]).joined(separator: "; ")
             return Check(name: "backup", holds: true, warns: warns || !keys.isEmpty, finding: findings)
         }
-        let keyed = nodes.first { $0.replica?.backups?.hasKey == true }
+        // An archive needs a backup beside its pieces, and a backup slows a query node's clients.
+        let able = nodes.filter { $0.replica?.backups?.hasKey == true }
+        let storage = able.filter { !$0.servesClients }
+        let keyed = storage.first(where: { $0.replica?.archive != nil }) ?? storage.first ?? able.first
         if let newest = newestBackup {
             let age = HumanText.duration(seconds: Int(newest.age))
             guard newest.age > Self.backupSecondsMax else {
