@@ -40,9 +40,10 @@ extension AdministrationTests {
                 ]
                 try await world.succeed("catalogue.apply", ["kind": "principal", "document": principal])
             }
+            let issued = try own.identity("revoked").notBefore * 1_000
             let revocation: Document = [
                 "code": "kho://thu/administrator/ops/revoked",
-                "before": .string(TimestampText.write(WallClock.now() + 1_000)),
+                "before": .string(TimestampText.write(issued + 1, alwaysInMilliseconds: true)),
             ]
             try await world.succeed("catalogue.apply", ["kind": "revocation", "document": revocation])
 
@@ -81,6 +82,24 @@ extension AdministrationTests {
             stack.fences.take(shown: genuine.encoded())
             _ = await stack.fences.take(turned)
             #expect(try await world.code("catalogue.list", ["kind": "agency"]) == nil)
+        }
+
+        // A node without a catalogue takes an administrator's fence from a member, and from nobody else.
+        try await with(voters: 3) { (world: World) async throws in
+            let fences = try #require(world.runtime.stack).fences
+            let (genuine, forged) = (try fence("admin"), try fence("n1"))
+            func isFenced(afterTelling statement: Fence) async -> Bool {
+                var ledger = FenceLedger()
+                ledger.add(statement)
+                fences.take(told: [FenceLedger.messageKind] + ledger.encoded())
+                _ = await fences.take(forged)
+                return fences.isFenced
+            }
+            fences.take(shown: genuine.encoded())
+            #expect(await isFenced(afterTelling: forged) == false)
+            #expect(await isFenced(afterTelling: genuine))
+            try await world.succeed("node.fence", try fence("admin", isLifted: true).request.document)
+            #expect(!fences.isFenced)
         }
     }
 

@@ -10,7 +10,7 @@ struct FenceCheck {
     /// Why a fence does not count.
     enum Fault: Equatable, Sendable {
         case untrusted, signature, expired, noAdministrator, revoked
-        /// The node's state cannot be read.
+        /// An administrator's certificate has signed it, but the node has no catalogue to look the signer up in.
         case noCatalogue
 
         var text: String {
@@ -45,10 +45,13 @@ struct FenceCheck {
             key.verifies(fence.signature, of: SHA256.digest(of: fence.signedBytes))
         else { return .signature }
         guard chain.allSatisfy({ $0.notAfter > now }) else { return .expired }
+        guard name.role == "administrator", name.cluster.utf8.elementsEqual(clusterName.utf8) else {
+            return .noAdministrator
+        }
         guard !catalogue.agencies.isEmpty else { return .noCatalogue }
-        guard name.role == "administrator", name.cluster.utf8.elementsEqual(clusterName.utf8),
-            catalogue.principal(role: .administrator, agency: name.agency, system: name.system) != nil
-        else { return .noAdministrator }
+        guard catalogue.principal(role: .administrator, agency: name.agency, system: name.system) != nil else {
+            return .noAdministrator
+        }
         return catalogue.isRevoked(name, issuedAt: signer.notBefore / 1_000) ? .revoked : nil
     }
 }

@@ -148,7 +148,13 @@ package final class FenceKeeper: Sendable {
     /// Takes a member's message of the kind `FenceLedger.messageKind`.
     package func take(told message: [UInt8]) {
         guard let told = try? FenceLedger(decoding: Array(message.dropFirst())), told != ledger else { return }
-        queue.async { [self] in change { $0.take(told: told, own: cluster, isGenuine: isGenuine) } }
+        // A node without a catalogue serves nobody, and gets none from a fenced cluster. The member has looked the
+        // signer up.
+        queue.async { [self] in
+            change { ledger in
+                ledger.take(told: told, own: cluster) { fault(of: $0) == .noCatalogue || isGenuine($0) }
+            }
+        }
     }
 
     /// Notes that a member was dialled. It counts only after the fence that was shown there has been checked.
@@ -177,7 +183,8 @@ package final class FenceKeeper: Sendable {
     // MARK: On the queue
 
     private func record(_ fence: Fence) -> String? {
-        if let fault = self.fault(of: fence) { return fault.text }
+        // Such a node must not stay fenced for want of the catalogue that it gets afterwards.
+        if let fault = self.fault(of: fence), !(fault == .noCatalogue && fence.isLifted) { return fault.text }
         change { $0.add(fence) }
         guard ledger.knows(fence) else { return "a node keeps at most \(FenceLedger.countMax) fences" }
         return save().map { "\($0)" }
@@ -185,7 +192,7 @@ package final class FenceKeeper: Sendable {
 
     private func fault(of fence: Fence) -> FenceCheck.Fault? {
         let found = try? store.withReadView { view throws(StoreError) in view.catalogue }
-        guard let catalogue = found else { return .noCatalogue }
+        let catalogue = found ?? Catalogue()
         let identity = tls.current
         let check = FenceCheck(
             clusterName: identity.name.cluster, authorities: identity.content.authority, catalogue: catalogue,
