@@ -29,5 +29,6 @@ import Testing
         #expect(fenced.fence?.holds == false)
         #expect(fenced.fence?.finding.hasPrefix("cluster 8d has replaced this one") == true)
         #expect(fenced.fencedNodes.map(\.name) == ["s2"])
+        #expect(fenced.statusReport(since: nil).body["nodes"]?.array?.last?["state"] == "fenced")
     }
 }

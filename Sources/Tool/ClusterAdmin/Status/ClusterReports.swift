@@ -83,6 +83,7 @@ extension ClusterStatus {
 
     private func state(of node: Node) -> String {
         guard let answer = node.answer else { return "unreachable" }
+        if answer.replica?.fences?.fencedBy.isEmpty == false { return "fenced" }
         if answer.alarms.contains("DAMAGED") { return "damaged" }
         if isRefusedAsCopy(node) { return "refused" }
         if !answer.knowsLeader { return "no leader" }
