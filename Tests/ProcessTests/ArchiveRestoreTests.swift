@@ -114,8 +114,10 @@ extension ProcessTests {
         let site: LostSite = try LostSite()
         defer { site.small.end() }
         try site.archive.noteEnds()
+        let whole: String = site.small.folder + "/whole"
+        try #require(try ChildProcess.run("/bin/cp", ["-r", site.archive.folder, whole]).status == 0)
         unlink(site.pieces[3])
-        for words in [site.restore, site.extract + ["houses"]] {
+        for words in [site.restore, site.restore + ["--archive", whole], site.extract + ["houses"]] {
             try site.expect(2, words, says: site.pieces[3], "--force")
         }
         site.expectNoChange()

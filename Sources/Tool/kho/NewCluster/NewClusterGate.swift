@@ -77,6 +77,10 @@ struct NewClusterGate {
         let source = archives.source
         let archived = archives.clusters.filter { source.isArchive || !$0.pieces.isEmpty }.map(\.id)
         var lines: [Message] = archives.missingEnds.map(\.line)
+        // Another folder can supply the rights of a cut end, but whoever restores the end wants its writes too.
+        if case .archive(let moment) = source.kind, moment.index == moment.cluster.end.index {
+            for line in moment.missingEndLines where !lines.contains(line) { lines.append(line) }
+        }
         if source.isArchive, let fork = archives.own?.fork { lines += [HistoryFork.finding, fork.evidence] }
         for next in gate.continuations where archived.contains(next.cluster.id) {
             let cluster = next.cluster
