@@ -81,13 +81,20 @@ import Testing
         #expect(approves("ops/admin", reference: "2/CV"))
     }
 
-    @Test mutating func grantsAndDeletedFieldsAreNotRepeated() throws {
+    @Test mutating func grantsAreNotRepeated() throws {
         try change(.agreement, ["code": "tt", "actions": ["get", "scan", "write"]])
         try change(.principal, ["code": "sys", "agency": "b", "attributes": ["xa": "1"]])
         try change(.principal, ["code": "new", "agency": "b"])
-        try change(.dataset, ["code": "d", "removed": ["note"]])
         let count = narrow()
         #expect(count == 0)
+    }
+
+    @Test mutating func aDeletedFieldComesBackForItsOwnerAlone() throws {
+        try change(.dataset, ["code": "d", "removed": ["note"]])
+        narrow()
+        #expect(restored.dataset(code: "d")?.schema.field(named: "note")?.sensitivity == .personal)
+        #expect(restored.document(of: .agreement, code: "tt")?["fields"] == Document.array(["name"]))
+        #expect(restored.agreement(code: "tt")?.state == .approved)
     }
 
     @Test mutating func narrowedTermsStayInForce() throws {

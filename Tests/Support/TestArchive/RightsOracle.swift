@@ -20,7 +20,7 @@ struct RightsOracle {
         AccessPlan.compile(for: principal, dataset: dataset, in: catalogue, at: time)
     }
 
-    /// Leaves out the fields and datasets that `end` has deleted.
+    /// Leaves out the owners' rights to the fields and datasets that `end` has deleted.
     func wider(in catalogue: Catalogue) -> [String] { rights(in: catalogue).subtracting(rights(in: end)).sorted() }
 
     private func rights(in catalogue: Catalogue) -> Set<String> {
@@ -55,7 +55,7 @@ struct RightsOracle {
             let counts: [UInt32] = [1, 50, 500].filter { $0 <= grant.recordsADay ?? UInt32.max }
             for record in [["xa": "1", "extra": "2"], ["xa": "2", "extra": "2"], ["xa": "3", "extra": "1"]] {
                 if let condition = grant.condition, !Self.holds(condition.root, record, dataset.schema) { continue }
-                for field in grant.fields.intersection(existing).fields {
+                for field in grant.fields.intersection(grant.source == .owner ? existing : FieldMask.all).fields {
                     let subject = "\(dataset.code).\(field.rawValue) of xa \(record["xa"] ?? "")"
                     for action in actions { all += counts.map { "\(action) \(subject), \($0) a day" } }
                 }

@@ -47,7 +47,7 @@ extension Catalogue {
         new.consumer = consumer
         new.actions = old.actions.intersection(end.actions)
         let taken = dataset.schema.fields.filter { field in
-            !end.fields.contains(field.id)
+            !end.fields.contains(field.id) || endDataset.schema.field(field.id) == nil
                 || endDataset.counterparts(of: field, in: dataset).contains { !end.fields.contains($0.id) }
         }
         new.fields = old.fields.subtracting(FieldMask(taken.map(\.id)))
@@ -57,6 +57,9 @@ extension Catalogue {
         if new.actions.isEmpty { return nil }
         if new.fields != old.fields, new.fields.intersection(dataset.schema.mask).isEmpty { return nil }
         if let from = new.from, let until = new.until, from >= until { return nil }
+        // A condition on a deleted field holds for no record, and would hold again with the field.
+        let deleted = dataset.schema.mask.subtracting(endDataset.schema.mask)
+        if let named = end.condition?.fields, !named.intersection(deleted).isEmpty { return nil }
 
         guard let condition = end.condition, condition.encoded() != old.condition?.encoded() else { return new }
         let isKnown = condition.fields.fields.allSatisfy { id in

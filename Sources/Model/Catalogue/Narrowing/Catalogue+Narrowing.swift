@@ -1,7 +1,7 @@
 import Core
 
 /// Narrows a restored catalogue to a later one: afterwards nobody has a right that the later one denies, apart from
-/// rights to the fields that it has deleted, and the owners' to its deleted datasets.
+/// the owners' rights to the fields and datasets that it has deleted.
 ///
 /// Objects are matched by their codes, since the later catalogue may be another cluster's. No object is removed, and
 /// none is added that grants something, but for an administrator where no other is left.

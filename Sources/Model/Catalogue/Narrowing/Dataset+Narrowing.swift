@@ -7,6 +7,10 @@ extension Dataset {
         var new = self
         var fields = schema.fields
         for position in fields.indices {
+            // A deleted field comes back for the owner alone, so no class may show it.
+            if id == end.id, end.schema.field(fields[position].id) == nil, sharing != .sharedOnRequest {
+                fields[position].sensitivity = max(fields[position].sensitivity, .personal)
+            }
             for later in end.counterparts(of: fields[position], in: self) {
                 fields[position].sensitivity = max(fields[position].sensitivity, later.sensitivity)
             }
@@ -41,9 +45,7 @@ extension Dataset {
         var common = DatasetClass.sharedOnRequest
         if sharing == end.sharing || (sharing == .sharedByDefault && end.sharing == .open && internals.isEmpty) {
             common = sharing
-        } else if sharing == .open, end.sharing == .sharedByDefault,
-            internals.allSatisfy({ end.schema.field($0.id) != nil })
-        {
+        } else if sharing == .open, end.sharing == .sharedByDefault {
             common = .sharedByDefault
         }
         guard let most = common.showsUpTo, kind == .codeList, end.kind != .codeList else { return common }
