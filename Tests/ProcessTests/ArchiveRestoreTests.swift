@@ -218,9 +218,10 @@ extension ProcessTests {
         try site.expect(2, restore, says: "cannot be replayed", "--force")
         try later.piece(8...14)
         try later.backUp()
-        if isConcurrent { try site.expect(2, restore, says: "may be a trial", "--ignore-erasures-of \(later.cluster)") }
+        let refusal: String = isConcurrent ? "--ignore-erasures-of \(later.cluster)" : "no piece from its beginning"
+        try site.expect(2, restore, says: refusal)
         site.expectNoChange()
-        try site.expect(0, restore + (isConcurrent ? ["--force"] : []), says: "kho principal activate a/sys")
+        try site.expect(0, restore + ["--force"], says: "kho principal activate a/sys")
         FileAccess.removeTree(site.data)
         try site.expect(0, restore + ["--ignore-erasures-of", "\(later.cluster)"])
         #expect(!Files.exists(site.data + "/before"))

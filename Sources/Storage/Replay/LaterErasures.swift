@@ -29,6 +29,7 @@ package struct LaterErasures: Sendable {
     /// Entries after the moment that no sound piece has. They may be erasures.
     package struct Gap: Equatable, Sendable {
         package let cluster: ClusterID
+        /// From 0 if it is the beginning of a cluster, whose first index is not known.
         package let indexes: ClosedRange<LogIndex>
         /// The pieces that should have had them.
         package let faults: [ArchiveFault]
@@ -66,6 +67,9 @@ package struct LaterErasures: Sendable {
         for other in others where other.end.time > time {
             let first: LogIndex = min(other.whole.start.index, other.pieces.first?.first.previous ?? LogIndex(.max))
             let start: LogIndex = other.backups.last { $0.point.time <= time }?.point.index ?? first
+            if !other.reachesBack(to: time) {
+                gaps.append(Gap(cluster: other.id, indexes: LogIndex(0)...start, faults: []))
+            }
             let asked: [Request] = requests(of: other, after: start, since: time)
             if asked.contains(where: { $0.time < end }) { concurrent.append(other.id) }
             try judge(asked, of: other, in: scratch)

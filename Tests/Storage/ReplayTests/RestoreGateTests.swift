@@ -85,6 +85,17 @@ import Testing
         #expect(try gate(after: LogIndex(15), of: archive).continuations.map(\.hidesChanges) == [true])
     }
 
+    @Test func aClusterWhosePiecesBeginLateDoesNotReachBack() throws {
+        let first = try TestArchive.forty()
+        let next = try TestArchive(continuing: first.backUp(), key: first.key)
+        try next.fill(through: 50)
+        try next.piece(45...50)
+        #expect(try !next.archived().reachesBack(to: .zero))
+        #expect(try next.archived().reachesBack(to: next.store.applied.time))
+        try next.piece(41...44)
+        #expect(try next.archived().reachesBack(to: .zero))
+    }
+
     @Test func twoFoldersAreOneArchive() throws {
         let archive = try TestArchive.forty()
         let early = try archive.piece(11...30)

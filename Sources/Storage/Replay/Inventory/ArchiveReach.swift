@@ -40,6 +40,16 @@ package struct ArchiveReach: Sendable {
 }
 
 extension ArchivedCluster {
+    /// Whether its files begin no later than at this time, or with the cluster's first entry. That entry opens a term,
+    /// which the first one of a node that began to archive later hardly ever does.
+    package func reachesBack(to time: LogTime) -> Bool {
+        if let backup = backups.first, backup.point.time <= time { return true }
+        guard let piece = pieces.first else { return false }
+        // A damaged piece is a gap of its own.
+        guard let content = try? read(piece), let entry = content.entries.first else { return true }
+        return entry.time <= time || entry.term > content.span.before.term
+    }
+
     /// The first of a node's last entries that the cluster has replaced by another, as it does with those of a deposed
     /// leader; nil if the archive shows none.
     package func firstReplaced(among tail: [LogPosition]) -> LogIndex? {

@@ -71,6 +71,9 @@ extension LaterErasures.Gap {
     /// What is missing, and the damaged files.
     package var lines: [Message] {
         let (first, last): (Moment, Moment) = (.index(indexes.lowerBound), .index(indexes.upperBound))
+        guard indexes.lowerBound > LogIndex(0) else {
+            return ["cluster \(cluster.description) has no piece from its beginning to \(last.phrase)"]
+        }
         return ["cluster \(cluster.description) has no piece from \(first.phrase) to \(last.phrase)"]
             + faults.map(\.sentence)
     }

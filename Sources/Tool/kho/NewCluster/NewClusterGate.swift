@@ -93,6 +93,9 @@ struct NewClusterGate {
             }
             if next.hidesChanges {
                 lines.append("cluster \(cluster.id.description) has changes of rights that cannot be replayed")
+                if cluster.backups.isEmpty {
+                    lines.append("it has no backup: start its node with its data again, and take one")
+                }
             }
         }
         lines += gate.erasures.gaps.filter { archived.contains($0.cluster) }.flatMap(\.lines)
