@@ -308,7 +308,10 @@ extension ProcessTests {
             process.signal(signal)
             #expect(process.wait() == 128 + signal)
             close(pipe)
+            // As if the killed run had come as far as making the directory.
+            if signal == SIGKILL { try FileAccess.makeFolders(site.data) }
         }
+        rmdir(site.data)
         #expect(try Files.text(errors).contains("interrupted; nothing was changed"))
         site.expectNoChange()
     }

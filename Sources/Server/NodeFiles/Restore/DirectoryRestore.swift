@@ -2,6 +2,7 @@ import Admission
 import Backup
 import Core
 import Glibc
+import Replay
 import SegmentLog
 import Store
 import Transport
@@ -45,6 +46,17 @@ package final class DirectoryRestore {
         var folder: String = configuration.data
         while FileAccess.isMissing(folder) { folder = DataDirectory.folder(above: folder) }
         return folder
+    }
+
+    /// Removes the decrypted copies of killed runs. Such a run may have had a `scratch` further up, and made the rest.
+    package static func removeAbandonedScratch(of configuration: NodeConfiguration) {
+        var folder: String = configuration.data
+        while true {
+            ScratchFolder.removeAbandoned(in: folder)
+            let above: String = DataDirectory.folder(above: folder)
+            guard above != folder else { return }
+            folder = above
+        }
     }
 
     /// Looks whether the directory can take the state. Makes nothing.

@@ -48,6 +48,7 @@ extension NodeCommand {
 
         func run() async throws {
             let configuration = try NodeConfiguration.loadForCommand(config)
+            DirectoryRestore.removeAbandonedScratch(of: configuration)
             if try moment.isArchive(sealed.file) { return try await ArchiveRestoration(self, configuration).run() }
             let (file, key) = try sealed.open()
             // A fault of the node is told before one of the file.
