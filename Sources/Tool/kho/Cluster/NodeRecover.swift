@@ -91,8 +91,7 @@ extension NodeCommand {
             let gate = try NewClusterGate(archives, in: folder, force: options.force)
             try options.pass(members, obstacle.map { gate.namingGaps($0) })
             try gate.passGaps()
-            archives.warnOfUnknown()
-            try confirm(found, configuration.name)
+            try confirm(found, configuration.name, archives)
             var passed = GateOutcome()
             if let folder, gate.changesState {
                 let contents = try told { () throws(RestoreError) in try recovery.contents() }
@@ -123,10 +122,11 @@ extension NodeCommand {
             StandardStreams.note("keep the audit files of \(others): no other node has the acts that they answered")
         }
 
-        private func confirm(_ found: FormerCluster, _ node: String) throws(CommandError) {
+        private func confirm(_ found: FormerCluster, _ node: String, _ archives: ReachedArchives) throws(CommandError) {
             let time = TimestampText.write(found.time)
             StandardStreams.note(
                 "the last entry of \(node) is \(found.last.index), of \(time); what was written later is lost")
+            archives.warnOfUnknown()
             let typed: String
             if let cluster {
                 typed = cluster
