@@ -1,0 +1,180 @@
+import Authority
+import ClusterAdmin
+import Configuration
+import Console
+import Core
+import Localization
+
+/// `cluster.toml`: what runs where. The folders `secrets` and `prometheus` are beside it.
+struct ClusterFile {
+    /// One machine.
+    struct Node: Equatable {
+        let name: String
+        let site: String
+        /// An IP address or a DNS name, for ssh and for the cluster.
+        let host: String
+        let isQuery: Bool
+        /// The address at which callers reach this machine's `kho-http`; nil if it has none.
+        var url: String?
+
+        var admin: Endpoint { Endpoint(host: host, port: Reach.adminPort) }
+        var hasAddress: Bool {
+            if case .address? = try? CertificateAuthority.generalName(host) { true } else { false }
+        }
+    }
+
+    let path: String
+    let name: String
+    /// The folder of the Debian packages.
+    let packages: String
+    let store: Store
+    /// Nil leaves the choice to ssh.
+    let sshUser: String?
+    /// The site whose storage nodes vote.
+    var active: String
+    /// In the order of the file.
+    let nodes: [Node]
+    let settings: NodeSettings
+
+    /// The names of other files in the secrets directory and in `/etc/kho`.
+    private static let reserved: [String] = ["ca", "backup", NodeSettings.gateway]
+
+    var sites: [String] { nodes.map(\.site).unique }
+
+    /// The storage nodes of the active site.
+    var voters: [Node] { nodes.filter { !$0.isQuery && $0.site == active } }
+
+    /// The path of a file or folder beside this file.
+    func beside(_ name: String) -> String { ConfigurationFolder(of: path).beside(name) }
+
+    subscript(name: String) -> Node? { nodes.first { $0.name == name } }
+
+    /// Reads the file. A mistake names its line.
+    static func load(_ path: String) throws -> ClusterFile {
+        guard !FileAccess.isMissing(path) else {
+            throw CommandError.configuration("\(path) does not exist", remedy: "kho deploy --example > \(shell: path)")
+        }
+        return try ClusterFile(parsing: FileAccess.text(path), path: path)
+    }
+
+    init(parsing text: String, path: String) throws {
+        let file = try TOMLFile(parsing: text, name: path)
+        let reader = ConfigurationReader(file: file)
+        try reader.checkKeys(Self.keys(of: file))
+        self.path = path
+        name = try reader.name("name")
+        packages = ConfigurationFolder(of: path).beside(try reader.string("packages"))
+        guard let store = Store(try reader.string("archive")) else {
+            throw file.mistake("archive", "archive must be s3://HOST/BUCKET, or an absolute path without spaces")
+        }
+        self.store = store
+        sshUser = try reader.optionalString("ssh_user")
+        nodes = try Self.nodes(of: reader)
+        settings = try NodeSettings(file)
+        let sites = nodes.map(\.site).unique
+        active = try sites.count == 1 && file["active"] == nil ? sites[0] : reader.string("active")
+        for site in sites {
+            let count = nodes.count { $0.site == site && !$0.isQuery }
+            guard [1, 3, 5].contains(count) else {
+                throw file.mistake("sites.\(site)", "site \(site) needs 1, 3 or 5 storage nodes, not \(count)")
+            }
+        }
+        if let obstacle = obstacle(toActivating: active) { throw file.mistake("active", obstacle) }
+    }
+
+    /// Why this site cannot be the active one; nil if it can.
+    func obstacle(toActivating site: String) -> Message? {
+        guard sites.contains(site) else { return Message("there is no site \(site)").suggesting(site, among: sites) }
+        return nodes.contains { $0.site == site && $0.isQuery } ? nil : "site \(site) needs a query node to serve"
+    }
+
+    /// The keys that are known, with the names that this file gives to sites and nodes.
+    private static func keys(of file: TOMLFile) -> [String] {
+        var keys = ["name", "packages", "archive", "active", "ssh_user"]
+        keys += NodeSettings.tables.map { $0 + ".KEY" }
+        for key in file.entries.map(\.key) + file.tables.map({ $0.name + ".NAME" }) {
+            let parts = key.split(separator: ".")
+            if NodeSettings.tables.contains(String(parts.first ?? "")), parts.count > 1 { keys.append(key) }
+            guard parts.count > 2, parts[0] == "sites" else { continue }
+            let node = parts.count > 3 ? parts[3] : "NAME"
+            keys += ["storage", "query", "http"].map { "sites.\(parts[1]).\($0).\(node)" }
+        }
+        return keys
+    }
+
+    private static func nodes(of reader: ConfigurationReader) throws -> [Node] {
+        let file = reader.file
+        let keys = file.entries.map(\.key).filter { $0.hasPrefix("sites.") }
+        let entries = keys.map { (key: $0, parts: $0.split(separator: ".").map(String.init)) }
+        var nodes: [Node] = []
+        for (key, parts) in entries where parts[2] != "http" {
+            let name = parts[3]
+            let host = try reader.string(key).trimmed.lowercased()
+            guard CertificateName.isPart(name), !name.hasPrefix("-"), !reserved.contains(name) else {
+                throw file.mistake(key, "\"\(name)\" cannot name a node: use lower-case letters and digits, as in n1")
+            }
+            guard (try? CertificateAuthority.generalName(host)) != nil else {
+                throw file.mistake(key, "\"\(host)\" must be an IP address or a DNS name, without a port")
+            }
+            if let other = nodes.first(where: { $0.name == name || $0.host == host }) {
+                throw file.mistake(key, "node \(other.name) of site \(other.site) has this name or address already")
+            }
+            nodes.append(Node(name: name, site: parts[1], host: host, isQuery: parts[2] == "query"))
+        }
+        for (key, parts) in entries where parts[2] == "http" {
+            guard let index = nodes.firstIndex(where: { $0.name == parts[3] && $0.site == parts[1] }) else {
+                throw file.mistake(key, "site \(parts[1]) has no node \(parts[3])")
+            }
+            let url = try reader.string(key).trimmed
+            guard url.hasPrefix("https://") || url.hasPrefix("http://") else {
+                throw file.mistake(key, "\"\(url)\" must be the address that callers use, beginning with https://")
+            }
+            nodes[index].url = url
+        }
+        guard !nodes.isEmpty else { throw file.mistake("sites", "the file has no site with nodes") }
+        return nodes
+    }
+
+    /// The file's text with another value of `active`. Every other byte stays.
+    static func text(_ text: String, activating site: String) -> String {
+        guard let entry = (try? TOMLFile(parsing: text, name: ""))?["active"] else { return text }
+        var lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).map(Array.init)
+        let line = lines[entry.line - 1]
+        let start = line.firstIndex(of: UInt8(ascii: "=")) ?? 0
+        guard let open = line[start...].firstIndex(where: "\"'".utf8.contains),
+            let close = line[(open + 1)...].firstIndex(of: line[open])
+        else { return text }
+        lines[entry.line - 1].replaceSubrange(open...close, with: TOMLFile.Value.string(site).text.utf8)
+        return String(decoding: Array(lines.joined(separator: [UInt8(ascii: "\n")])), as: UTF8.self)
+    }
+}
+
+extension TOMLFile {
+    /// An error at the line of this key, or of the first key below it.
+    func mistake(_ key: String, _ message: Message) -> CommandError {
+        let entry = entries.first { $0.key == key || $0.key.hasPrefix(key + ".") }
+        return CommandError.configuration(message).at(entry.map { "\(name):\($0.line)" } ?? name)
+    }
+}
+
+extension TOMLFile.Value {
+    /// The value as a file has it.
+    var text: String {
+        switch self {
+        case .integer(let number): return String(number)
+        case .boolean(let value): return String(value)
+        case .array(let values): return "[" + values.map(\.text).joined(separator: ", ") + "]"
+        case .string(let text):
+            let parts = text.unicodeScalars.map { scalar -> String in
+                if scalar.value < 0x20 { return "\\u" + Hex.encode([0, UInt8(scalar.value)]) }
+                return (scalar == "\"" || scalar == "\\" ? "\\" : "") + String(scalar)
+            }
+            return "\"" + parts.joined() + "\""
+        }
+    }
+}
+
+extension Array where Element: Equatable {
+    /// The elements without repetitions, in their order.
+    var unique: [Element] { reduce(into: []) { if !$0.contains($1) { $0.append($1) } } }
+}
