@@ -48,8 +48,8 @@ let product: [Target] = [
     program(
         "Sources/Tool/kho",
         uses: [
-            "Demo", "Standalone", "Inquiries", "Undo", "Transfer", "Recovery", "ClusterAdmin", "Authority", "Console",
-            "OpenAPI",
+            "Demo", "Standalone", "Deploy", "Inquiries", "Undo", "Transfer", "Recovery", "ClusterAdmin", "Authority",
+            "Console", "OpenAPI",
             "Imports", "Inference", "Reports", "Localization", "Tabular", "NodeFiles", "Replay", "Archive", "Backup",
             "Disclosures", "Store", "AdminClient", "AdminWire", "KhoClient", "Wire", "Tokens", "Catalogue", "Records",
             "Configuration", "Cryptography", "JSON", "Core", arguments,
@@ -67,6 +67,12 @@ let product: [Target] = [
             "ClusterAdmin", "Authority", "LocalCluster", "Console", "Localization", "Tabular", "NodeFiles", "Archive",
             "Backup", "Store", "AdminWire", "KhoClient", "Tokens", "Catalogue", "Records", "Configuration",
             "Cryptography", "Core",
+        ], settings: unoptimized),
+    module(
+        "Sources/Tool/Deploy",
+        uses: [
+            "Recovery", "ClusterAdmin", "Authority", "Console", "Localization", "NodeFiles", "Admission", "Replay",
+            "Backup", "AdminWire", "Records", "Configuration", "Cryptography", "JSON", "Core",
         ], settings: unoptimized),
     module(
         "Sources/Tool/Inquiries",
@@ -380,6 +386,9 @@ let testTargets: [Target] = [
             "Standalone", "Undo", "Console", "Replay", "Archive", "Store", "Wire", "Catalogue", "Records", "Core",
             "TestArchive",
         ]),
+    tests(
+        "Tests/Tool/DeployTests",
+        uses: ["Deploy", "Console", "Localization", "NodeFiles", "Configuration", "Core", "TestSeed"]),
     tests("Tests/Tool/DemoDataTests", uses: ["DemoData"]),
 
     // HTTP.
