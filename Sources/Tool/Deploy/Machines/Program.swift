@@ -1,0 +1,150 @@
+import Console
+import Core
+import Glibc
+import Localization
+
+/// A child process that is found by `PATH`, with this process's environment and process group. So ssh has the user's
+/// agent and terminal, and Ctrl-C ends it too. Its output goes to files without names. Owned by one task.
+final class Program {
+    /// Which of this process's streams the child shares.
+    enum Streams {
+        case none
+        case errors
+        /// For a child that may ask a question.
+        case errorsAndInput
+    }
+
+    private let pid: pid_t
+    private let outputFile: Int32
+    private let errorFile: Int32
+    private let streams: Streams
+    /// This process's end of the child's standard input; negative once it is closed.
+    private var input: Int32
+    private var ended: Int32?
+
+    /// - Parameter environment: further variables.
+    init(_ words: [String], sharing streams: Streams = .none, environment: [String: String] = [:]) throws {
+        var ends: [Int32] = [0, 0]
+        guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
+            throw FileError(operation: "open", path: words[0], code: errno)
+        }
+        defer { close(ends[1]) }
+        let (output, errors) = (try Self.unnamedFile(), try Self.unnamedFile())
+        var actions = posix_spawn_file_actions_t()
+        posix_spawn_file_actions_init(&actions)
+        defer { posix_spawn_file_actions_destroy(&actions) }
+        if streams != .errorsAndInput { posix_spawn_file_actions_adddup2(&actions, ends[1], STDIN_FILENO) }
+        posix_spawn_file_actions_adddup2(&actions, output, STDOUT_FILENO)
+        if streams == .none { posix_spawn_file_actions_adddup2(&actions, errors, STDERR_FILENO) }
+        // The threads of Swift's pool block signals.
+        var attributes = posix_spawnattr_t()
+        posix_spawnattr_init(&attributes)
+        defer { posix_spawnattr_destroy(&attributes) }
+        var none = sigset_t()
+        sigemptyset(&none)
+        posix_spawnattr_setsigmask(&attributes, &none)
+        posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK))
+        let inherited = try FileAccess.bytes("/proc/self/environ").split(separator: 0)
+        let variables =
+            environment.map { "\($0.key)=\($0.value)" } + inherited.map { String(decoding: $0, as: UTF8.self) }
+        let argv = words.map { strdup($0) } + [nil]
+        let envp = variables.map { strdup($0) } + [nil]
+        defer { for text in argv + envp { free(text) } }
+        var pid: pid_t = 0
+        let code = posix_spawnp(&pid, words[0], &actions, &attributes, argv, envp)
+        guard code == 0 else {
+            throw CommandError.file(
+                FileError(operation: "open", path: words[0], code: code), remedy: "install the program \(words[0])")
+        }
+        self.pid = pid
+        self.streams = streams
+        outputFile = output
+        errorFile = errors
+        input = ends[0]
+    }
+
+    deinit {
+        for file in [input, outputFile, errorFile] where file >= 0 { close(file) }
+    }
+
+    private static func unnamedFile() throws(FileError) -> Int32 {
+        let folder = try TemporaryFolder(prefix: "kho-deploy")
+        defer { folder.remove() }
+        let file = open(folder.path + "/output", O_RDWR | O_CREAT | O_CLOEXEC, 0o600)
+        guard file >= 0 else { throw FileError(operation: "create", path: folder.path, code: errno) }
+        return file
+    }
+
+    /// A descriptor that writes to the child's input, and keeps it open. The caller closes it.
+    func copiedInput() -> Int32 { fcntl(input, F_DUPFD_CLOEXEC, 0) }
+
+    /// Writes the child's whole input. If the child has ended, its status says why.
+    func finishInput(with bytes: [UInt8]) {
+        var rest = bytes[...]
+        while !rest.isEmpty {
+            let count = rest.withUnsafeBytes { send(input, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
+            guard count > 0 || errno == EINTR else { break }
+            rest = rest.dropFirst(max(count, 0))
+        }
+        close(input)
+        input = -1
+    }
+
+    /// The exit status, or 128 and the number of a signal; nil while it runs.
+    var status: Int32? {
+        var status: Int32 = 0
+        if ended == nil, waitpid(pid, &status, WNOHANG) == pid {
+            ended = status & 0x7F == 0 ? (status >> 8) & 0xFF : 128 + (status & 0x7F)
+        }
+        return ended
+    }
+
+    /// Blocks until it has ended, and returns `status`.
+    @discardableResult
+    func wait() -> Int32 {
+        var clock = Stopwatch(isShown: streams == .none)
+        defer { clock.clear() }
+        while true {
+            if let status { return status }
+            clock.pause(milliseconds: 20)
+        }
+    }
+
+    /// What it has written so far.
+    var output: String { Self.text(of: outputFile) }
+
+    /// The last lines of its standard error, unless that is shared.
+    var lastErrors: [Message] {
+        Self.text(of: errorFile).split(whereSeparator: \.isNewline).suffix(12).map { .verbatim(String($0)) }
+    }
+
+    private static func text(of file: Int32) -> String {
+        var status = stat()
+        fstat(file, &status)
+        var bytes = [UInt8](repeating: 0, count: status.st_size)
+        let count = pread(file, &bytes, bytes.count, 0)
+        return String(decoding: bytes.prefix(max(count, 0)), as: UTF8.self)
+    }
+}
+
+/// Shows on a terminal for how long a step has been waiting.
+struct Stopwatch {
+    private let isShown: Bool
+    private let start: MonotonicTime = .now()
+    private var shown: Int = 0
+
+    init(isShown: Bool = true) { self.isShown = isShown && Terminal.current().errorsAreTerminal }
+
+    var seconds: Int { Int(MonotonicTime.now().milliseconds(since: start) / 1_000) }
+
+    /// Blocks for this time.
+    mutating func pause(milliseconds: UInt32) {
+        usleep(milliseconds * 1_000)
+        guard isShown, seconds > shown else { return }
+        shown = seconds
+        let time = Localization.current.text("this has taken \(HumanText.duration(seconds: shown))")
+        StandardStreams.writeError(asItIs: "\r\u{1B}[K  " + time)
+    }
+
+    func clear() { if shown > 0 { StandardStreams.writeError(asItIs: "\r\u{1B}[K") } }
+}

@@ -1,0 +1,265 @@
+import AdminWire
+import Authority
+import ClusterAdmin
+import Configuration
+import Console
+import Core
+import Localization
+import NodeFiles
+
+/// One look at the machines and at the cluster. It changes nothing, and throws if they are not this file's.
+struct Inspection {
+    private let file: ClusterFile
+    private let secrets: Secrets
+    private(set) var machines: [Machine]
+    /// The workstation's time before and after the machines have read their clocks.
+    let span: ClosedRange<Int64>
+    /// The id of the cluster that has replaced all others on the machines; nil if there is none.
+    private(set) var clusterID: String?
+    /// Nil if no member answers.
+    private(set) var status: ClusterStatus?
+    /// What has kept the members from answering.
+    private(set) var silence: [Message] = []
+    private(set) var cluster: Situation.Cluster?
+    /// The principals of `kho-http` that the catalogue lacks.
+    private(set) var missingGateways: [CertificateName] = []
+
+    /// The clusters that are known to be replaced.
+    var formerClusters: [String] { machines.flatMap(\.formerClusters).unique }
+
+    /// The machines that have the data of the cluster.
+    var own: [Machine] { machines.filter { $0.cluster != nil && $0.cluster == clusterID } }
+
+    /// Whether every machine trusts the CAs of the secrets directory, so that certificates may change to the newest.
+    var changesAuthority: Bool {
+        let text = try? secrets.authorities()
+        return machines.allSatisfy { [nil, text].contains($0.report.text(MachineReport.authorities)) }
+    }
+
+    /// - Parameter patience: the seconds for which running members may be without a leader.
+    init(of file: ClusterFile, _ secrets: Secrets, by connections: Connections, patience: Int) async throws {
+        self.file = file
+        self.secrets = secrets
+        let start = WallClock.now()
+        let unknown = connections.nodes.map { Machine(node: $0, report: MachineReport("")) }
+        let programs = try connections.expect(on: unknown) { MachineReport.look(at: $0.node) }
+        span = start...max(start, WallClock.now())
+        machines = zip(unknown, programs).map { Machine(node: $0.node, report: MachineReport($1.output)) }
+        try checkSecrets()
+        try checkAuthority()
+        try readDirectories()
+        try checkBackupKeys()
+        let archivers = Situation.archivers(among: file.nodes, already: machines.filter(Self.archives).map(\.name))
+        for index in machines.indices { machines[index].archives = archivers.contains(machines[index].name) }
+        try checkReplacements()
+        missingGateways = try machines.compactMap { try $0.gateway(secrets) }.unique
+        try await findCluster()
+        try await askCluster(patience: patience)
+    }
+
+    private static func archives(_ machine: Machine) -> Bool {
+        let text = machine.report.text(MachineReport.configuration) ?? ""
+        return (try? TOMLFile(parsing: text, name: ""))?["archive.folder"] != nil
+    }
+
+    private func refuse(_ message: Message, _ details: [Message], remedy: Message) throws(CommandError) {
+        guard !details.isEmpty else { return }
+        throw .configuration(message, details: details, remedy: remedy)
+    }
+
+    // MARK: Whose machines they are
+
+    /// New secrets beside a cluster would lock everybody out of it, and out of its archive.
+    private func checkSecrets() throws {
+        let used = machines.filter { machine in
+            machine.report.has("file", MachineReport.authorities)
+                || machine.report.has("file", MachineReport.configuration)
+        }
+        guard !used.isEmpty else { return }
+        var lacking = [secrets.folder.certificate("ca"), secrets.folder.key("ca")].filter(FileAccess.isMissing)
+        if !secrets.hasAdministrator { lacking.append(secrets.folder.certificate("admin")) }
+        let texts = used.compactMap { $0.report.text(MachineReport.configuration) }
+        let namesKey = texts.contains { (try? TOMLFile(parsing: $0, name: ""))?["backup.key"] != nil }
+        if namesKey, !secrets.hasBackupKey { lacking.append(secrets.backupKeyPath) }
+        try refuse(
+            "a cluster was set up on \(used.map(\.name).joined(separator: ", ")), and its secrets are not here",
+            lacking.map { "\($0) does not exist" },
+            remedy: "put a copy of the secrets directory beside the file, or correct the addresses")
+    }
+
+    private func checkAuthority() throws {
+        let name = secrets.hasAuthority ? try secrets.folder.newestAuthority().cluster : file.name
+        guard name == file.name else {
+            throw CommandError.configuration("the authority belongs to cluster \(name), not to \(file.name)")
+        }
+    }
+
+    private mutating func readDirectories() throws {
+        var found: [Message] = []
+        for (index, machine) in machines.enumerated() {
+            let certificate = machine.report.certificate(machine.name) ?? machine.report.certificate("ca")
+            if let certificate, try !secrets.trusts(certificate) {
+                found.append(
+                    "\(machine.name): \(Message("its certificates are not from the CA in \(secrets.folder.path)"))")
+                continue
+            }
+            do {
+                guard let directory = try machine.report.directory(of: machine.name, in: file.name) else { continue }
+                machines[index].identity = directory.identity
+                machines[index].fences = directory.fences
+            } catch let fault as MachineReport.Fault { found.append("\(machine.name): \(fault)") }
+        }
+        try refuse(
+            "these machines belong to another cluster or node", found,
+            remedy: "correct the addresses; to use such a machine anew, move /etc/kho and /var/lib/kho aside there")
+    }
+
+    /// A node's key that the secrets lack may be the only one that opens a part of the archive.
+    private func checkBackupKeys() throws {
+        let known = secrets.hasBackupKey ? try secrets.backupKey().fingerprints : []
+        let found: [Message] = machines.flatMap { machine in
+            machine.report.keyFingerprints.filter { !known.contains($0) }.map {
+                "\(machine.name) has the backup key \($0)"
+            }
+        }
+        try refuse(
+            "\(secrets.backupKeyPath) lacks keys of the nodes", found,
+            remedy: "add a newer copy to it with kho node backup-key --merge")
+    }
+
+    private func checkReplacements() throws {
+        var found: [Message] = []
+        for machine in machines {
+            for (path, text) in machine.texts(by: file) where path.hasSuffix(".toml") {
+                guard let old = machine.report.text(path) else { continue }
+                found += try NodeSettings.obstacles(toReplacing: old, by: text, at: "\(machine.name):\(path)")
+            }
+        }
+        try refuse(
+            "these configurations cannot be replaced", found,
+            remedy: "correct the addresses or the settings in \(file.path), or change these keys on the machines")
+    }
+
+    // MARK: The cluster
+
+    private mutating func findCluster() async throws {
+        let former = formerClusters
+        let ids = machines.compactMap(\.cluster).unique.filter { !former.contains($0) }
+        clusterID = ids.first
+        // A cluster that still works was not lost, so its successor may be a trial.
+        let old = machines.filter { $0.runs && $0.cluster != nil && $0.cluster != ids.first && !$0.isFenced }
+        var leads = false
+        if !old.isEmpty {
+            let answers = try await secrets.administration(at: []).askAll(old.map(\.node.admin), .nodePosition)
+            leads = answers.contains { (try? $0.get())?.hasLeader == true }
+        }
+        guard ids.count > 1 || leads else { return }
+        let details: [Message] = machines.compactMap(\.cluster).unique.map { id in
+            "cluster \(id): \(machines.filter { $0.cluster == id }.map(\.name).joined(separator: ", "))"
+        }
+        try refuse(
+            "the machines have the data of several clusters", details,
+            remedy: "where the wrong one is, stop khod and move /var/lib/kho/data aside")
+    }
+
+    private mutating func askCluster(patience: Int) async throws {
+        guard let clusterID else { return }
+        cluster = Situation.Cluster(id: clusterID)
+        let running = own.filter(\.runs)
+        guard !running.isEmpty else { return }
+        let administration = try secrets.administration(at: running.map(\.node.admin))
+        var clock = Stopwatch()
+        defer { clock.clear() }
+        while true {
+            do throws(CommandError) { status = try await ClusterStatus.take(administration) } catch {
+                guard error.status == .unreachable else { throw error }
+                silence = error.details
+            }
+            let waiting = status?.nodes.filter { node in !node.works && running.contains { $0.name == node.name } }
+            if status?.leader != nil && waiting?.isEmpty == true || clock.seconds >= patience { break }
+            clock.pause(milliseconds: 500)
+        }
+        guard let status else { return }
+        silence = status.nodes.compactMap { node in node.trouble.map { "\(node.name): \(Message.relayed($0))" } }
+        cluster?.members = status.nodes.map {
+            Situation.Member(name: $0.name, incarnation: $0.member.incarnation, isVoter: $0.isVoter, works: $0.works)
+        }
+        guard let leader = status.leader, let address = leader.endpoint else { return }
+        cluster?.hasLeader = true
+        cluster?.unfenced = leader.replica?.fences?.predecessors.map(\.clusterID) ?? []
+        try await askCatalogue(administration.only(address), status)
+    }
+
+    private mutating func askCatalogue(_ leader: Administration, _ status: ClusterStatus) async throws {
+        let principals = try await leader.call(.catalogueList, ListRequest(kind: "principal"))
+        missingGateways.removeAll { name in
+            principals.contains { $0["agency"]?.string == name.agency && $0["code"]?.string == name.system }
+        }
+        // `kho init` begins the catalogue and raises the level before any other node joins.
+        guard status.nodes.allSatisfy(\.isVoter), [1, 3, 5].contains(status.nodes.count) else { return }
+        let isUnused = try await leader.call(.catalogueList, ListRequest(kind: "dataset")).isEmpty
+        cluster?.isFormed = !principals.isEmpty && !(isUnused && status.canRise)
+    }
+
+    // MARK: What follows from it
+
+    /// - Parameters:
+    ///   - secrets: with the store's credentials.
+    ///   - version: of the packages; nil keeps those that are installed.
+    func situation(_ secrets: Secrets, version: String?, hasArchive: Bool) throws -> Situation {
+        let changesAuthority = changesAuthority
+        let described = try machines.map { machine in
+            var state = Situation.Machine(
+                name: machine.name,
+                part: machine.node.isQuery ? .query : machine.node.site == file.active ? .voter : .standby)
+            state.directory = machine.identity.map {
+                .init(incarnation: $0.incarnation.description, cluster: machine.cluster)
+            }
+            state.runs = machine.runs
+            let installed = machine.report.version(of: "khod")
+            state.isStale = machine.runs && (machine.report.has("stale", "khod") || installed != version ?? installed)
+            state.hasPackages = machine.hasPackages(of: version)
+            if secrets.hasAuthority, machine.report.text(MachineReport.authorities) == (try secrets.authorities()) {
+                state.hasCertificates = try machine.dueCertificates(secrets, changesAuthority: changesAuthority).isEmpty
+            }
+            state.configuration = try machine.configuration(by: file, secrets)
+            state.hasServices = machine.hasServices
+            state.archives = machine.archives
+            let archive = (try? status?.member(machine.name))?.replica?.archive
+            state.hasBackup = archive?.hasBackup ?? false
+            state.hasDrill = archive?.hasDrill ?? false
+            return state
+        }
+        var situation = Situation(machines: described, cluster: cluster, hasArchive: hasArchive)
+        situation.absent = file.nodes.map(\.name).filter { name in !machines.contains { $0.name == name } }
+        situation.hasSecrets = try secrets.isComplete(changesAuthority: changesAuthority)
+        situation.hasGateways = missingGateways.isEmpty
+        return situation
+    }
+}
+
+extension ClusterStatus {
+    /// Whether all members know a later level than the cluster has.
+    var canRise: Bool { nodes.allSatisfy { $0.identity?.newestLevel ?? 0 > level } }
+}
+
+extension ClusterStatus.Node {
+    var works: Bool { answer?.isSound == true && answer?.knowsLeader == true }
+}
+
+extension ArchiveStatus {
+    var hasBackup: Bool { backupAgeSeconds != nil && secondsWithoutBackup == nil }
+    var hasDrill: Bool { drillAgeSeconds != nil && drillFailedSeconds == nil }
+}
+
+extension Secrets {
+    /// The administration ports at these addresses, whatever the user's contexts and variables say.
+    func administration(at endpoints: [Endpoint]) throws(CommandError) -> Administration {
+        var flags = reach(endpoints)
+        flags.adminEndpoints = nil
+        let none = ContextFile(path: "")
+        let settings = try Settings.resolve(flags: flags, contexts: none, system: none) { _ in nil }
+        return try ClusterAccess(reach: flags, timeout: TimeSpan(milliseconds: 10_000)).administration(
+            at: endpoints, settings)
+    }
+}

@@ -1,0 +1,136 @@
+import AdminWire
+import ClusterAdmin
+import Console
+import Core
+import Localization
+import NodeFiles
+
+/// What the machines, the network and the store lack. It is checked once, before anything changes.
+struct Preflight {
+    /// A line for each fault, with its remedy.
+    private(set) var faults: [Message] = []
+    /// Whether the store can be listed, and whether it has a cluster's files.
+    private(set) var hasStore: Bool = false
+    private(set) var hasArchive: Bool = false
+
+    /// The first releases that the packages run on.
+    private static let systems: [String: Int] = ["debian": 12, "ubuntu": 22]
+    /// By how much a machine's clock may differ from the workstation's.
+    private static let clockMillisecondsMax: Int64 = 5_000
+    /// Kho's packages and rclone, unpacked beside those that they replace.
+    private static let packageBytes: Int = 512 << 20
+
+    /// - Parameter version: see `Inspection.situation`.
+    init(
+        _ found: Inspection, of file: ClusterFile, _ secrets: Secrets, _ packages: Packages?, version: String?,
+        by connections: Connections
+    ) throws {
+        let stateBytes = found.status?.nodes.compactMap(\.replica?.dataBytes).max() ?? 0
+        for machine in found.machines {
+            var own = Self.faults(ofSystem: machine, read: found.span)
+            if own.isEmpty {
+                let joins = machine.cluster == nil || machine.cluster != found.clusterID
+                own = Self.faults(ofDisks: machine, file.settings.common, joiningWith: joins ? Int(stateBytes) : nil)
+                if !machine.hasPackages(of: version) { own += Self.faults(installingOn: machine, packages, file) }
+            }
+            faults += own.map { "\(machine.name): \($0)" }
+        }
+        if let packages, let level = found.status?.level, !packages.knows(level: level) {
+            faults.append("release \(packages.version) cannot run a cluster of level \(level)")
+        }
+        try checkNetwork(found.machines, file, secrets, connections)
+    }
+
+    private static func faults(ofSystem machine: Machine, read span: ClosedRange<Int64>) -> [Message] {
+        let report = machine.report
+        let system = report.fact("system") ?? []
+        let release = Int(system.last?.prefix { $0 != "." } ?? "") ?? 0
+        guard release >= systems[system.first ?? ""] ?? .max, let time = Int64(report.fact("time")?.first ?? "") else {
+            return ["it runs \(system.joined(separator: " ")), not Debian 12, Ubuntu 22.04 or later, with systemd"]
+        }
+        var found: [Message] = []
+        let offset = max(span.lowerBound - time, time - span.upperBound)
+        if offset > clockMillisecondsMax {
+            let difference = HumanText.duration(seconds: Int(offset / 1_000))
+            found.append("its clock differs from this machine's by \(difference): install chrony on both")
+        }
+        if machine.node.hasAddress, report.has("foreign") {
+            found.append("\(machine.node.host) is not an address of its own: use one that is, or a DNS name")
+        }
+        return found
+    }
+
+    /// - Parameter bytes: the size of the state that the node is to copy; nil if it has its own.
+    private static func faults(
+        ofDisks machine: Machine, _ settings: NodeConfiguration, joiningWith bytes: Int?
+    ) -> [Message] {
+        let least = bytes == nil ? settings.bounds.lowSpaceBytes : settings.archiveFreeBytesMin
+        var found = [
+            shortage(of: machine, "/var/lib/kho", least + (bytes ?? 0)),
+            shortage(of: machine, "/var/backups/kho", least),
+        ].compactMap(\.self)
+        if settings.encryption == .required, machine.report.has("plain") {
+            found.append("/var/lib/kho is not encrypted: mount an encrypted volume, or set storage.encryption")
+        }
+        return found
+    }
+
+    private static func shortage(of machine: Machine, _ path: String, _ needed: Int) -> Message? {
+        let free = Int(machine.report.fact("free", path)?.first ?? "") ?? 0
+        guard free < needed else { return nil }
+        return "\(path) has \(ByteSize.text((free >> 20) << 20)) free, and needs \(ByteSize.text((needed >> 20) << 20))"
+    }
+
+    private static func faults(installingOn machine: Machine, _ packages: Packages?, _ file: ClusterFile) -> [Message] {
+        let architecture = machine.report.fact("architecture")?.first
+        let lacking = Packages.names(for: machine.node, machine.report).filter {
+            packages?.package($0, for: architecture) == nil
+        }
+        let found: [Message] = lacking.map { "\(file.packages) lacks the package \("\($0):\(architecture ?? "")")" }
+        return found + [shortage(of: machine, "/usr", packageBytes)].compactMap(\.self)
+    }
+
+    /// A port counts as reached if it answers or refuses, since a new machine has nobody to listen there.
+    private mutating func checkNetwork(
+        _ machines: [Machine], _ file: ClusterFile, _ secrets: Secrets, _ connections: Connections
+    ) throws {
+        func addresses(_ port: Int, of machines: [Machine]) -> [String] {
+            machines.map { Endpoint(host: $0.node.host, port: port).description }
+        }
+        let credentials = [Bundle.File("", file.store.configuration(secrets.credentials))]
+        let admin = addresses(Reach.adminPort, of: machines)
+        let programs = try connections.expect(on: machines) { machine in
+            let clients =
+                machine.node.url == nil ? [] : addresses(Reach.clientPort, of: machines.filter(\.node.isQuery))
+            let ports = addresses(NodeSettings.peerPort, of: machines) + admin + clients
+            return Bundle(["reach", file.store.target] + ports, for: machine.name, files: credentials)
+        }
+        var callers = zip(machines, programs).map { (name: $0.name, program: $1) }
+        // An empty machine has no rclone.
+        let isListed = programs.contains { MachineReport($0.output).has("store") }
+        let bundle = Bundle(["reach", isListed ? "" : file.store.target] + admin, for: "", files: credentials)
+        callers.append(("localhost", try Connections.runHere(bundle)))
+        let reports = callers.map { MachineReport($0.program.output) }
+        for (caller, report) in zip(callers, reports) {
+            let blocked = report.all("blocked").sorted().joined(separator: ", ")
+            if !blocked.isEmpty { faults.append("\(caller.name) cannot reach \(blocked): open the firewall") }
+        }
+        for (machine, address) in zip(machines, admin) where !machine.report.has("file", MachineReport.configuration) {
+            if reports.contains(where: { $0.has("open", address) }) {
+                faults.append("another program listens at \(address)")
+            }
+        }
+        hasArchive = reports.contains { $0.has("store", "used") }
+        let failed = zip(callers, reports).filter { $1.has("store", "failed") }.map(\.0)
+        hasStore = failed.isEmpty && reports.contains { $0.has("store") }
+        guard !hasStore else { return }
+        let names = failed.map(\.name).joined(separator: ", ")
+        guard let first = failed.first else {
+            return faults.append("to check the store, install rclone on this machine")
+        }
+        guard file.store.isBucket else { return faults.append("\(file.store.target) is not mounted on \(names)") }
+        faults.append(
+            "the store cannot be read from \(names): check archive in the file, and \(secrets.credentialsPath)")
+        faults += first.program.lastErrors.suffix(2)
+    }
+}

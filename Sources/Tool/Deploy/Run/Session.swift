@@ -1,0 +1,188 @@
+import ClusterAdmin
+import Configuration
+import Console
+import Core
+import Localization
+
+/// One run of `kho deploy` or `kho restore`: it holds the machines' locks and the newest `Inspection`.
+final class Session {
+    /// Which command it is for.
+    enum Purpose: Equatable {
+        case deploy
+        /// Any machine outside the active site may be lost, and those that have Kho keep their release.
+        case restore(force: Bool)
+    }
+
+    /// What an administrator has answered on the command line.
+    struct Consent {
+        var isDryRun: Bool = false
+        var yes: Bool = false
+        /// The members that may be removed.
+        var removals: [String] = []
+    }
+
+    let file: ClusterFile
+    let connections: Connections
+    let preflight: Preflight
+    private(set) var found: Inspection
+    private let secrets: Secrets
+    private let packages: Packages?
+    /// The release that the machines are to have; nil if they keep theirs.
+    private let version: String?
+
+    /// A plan may follow another: after a leader is back, and after all nodes trust a new CA.
+    private static let roundsMax: Int = 5
+    /// The seconds in which nodes that have started, or have new certificates, find their leader.
+    private static let electionSeconds: Int = 15
+
+    /// Connects, looks and checks. It changes nothing on any machine.
+    init(_ file: ClusterFile, for purpose: Purpose) async throws {
+        self.file = file
+        var secrets = Secrets(of: file)
+        packages = purpose == .deploy ? try Packages(in: file.packages) : try? Packages(in: file.packages)
+        version = purpose == .deploy ? packages?.version : nil
+        connections = try Connections(to: file)
+        let absent = try Self.absent(by: connections, in: file, purpose)
+        try secrets.renewIfExpired()
+        let found = try await Inspection(of: file, secrets, by: connections, patience: Self.electionSeconds)
+        if purpose == .deploy { try Self.checkCluster(found, without: absent, by: connections) }
+        if !absent.isEmpty {
+            StandardStreams.warn(
+                "these machines do not answer, and stay as they are: \(absent.joined(separator: ", "))")
+        }
+        try secrets.readCredentials()
+        preflight = try Preflight(found, of: file, secrets, packages, version: version, by: connections)
+        self.secrets = secrets
+        self.found = found
+        guard purpose == .restore(force: true) || preflight.faults.isEmpty else {
+            throw CommandError.configuration(
+                "the checks have failed, and nothing was changed", details: preflight.faults,
+                remedy: purpose == .deploy ? nil : "correct this, or go on with --force")
+        }
+        for fault in preflight.faults { StandardStreams.warn(fault) }
+    }
+
+    /// The machines that do not answer. Throws unless the command can do without them. For `kho deploy` that is only a
+    /// whole site that is not active, so a wrong address is not taken for a fire.
+    private static func absent(by connections: Connections, in file: ClusterFile, _ purpose: Purpose) throws -> [String]
+    {
+        let needed = connections.silent.map(\.node).filter { node in
+            node.site == file.active || purpose == .deploy && connections.nodes.contains { $0.site == node.site }
+        }
+        guard needed.isEmpty else { throw silence(of: connections) }
+        return connections.silent.map(\.node.name)
+    }
+
+    private static func silence(of connections: Connections) -> CommandError {
+        .unreachable(
+            "ssh does not reach these machines, and nothing was changed",
+            details: connections.silent.map { "\($0.node.name)  \($0.node.host)  \($0.reasons.last ?? "no answer")" },
+            remedy: "correct the address, or replace a lost machine in the file; for a lost site, kho restore --site")
+    }
+
+    private static func checkCluster(_ found: Inspection, without absent: [String], by connections: Connections) throws
+    {
+        let lacksVoter = found.cluster?.members.contains { $0.isVoter && absent.contains($0.name) } ?? true
+        if lacksVoter, !absent.isEmpty { throw silence(of: connections) }
+        guard found.cluster == nil, found.machines.contains(where: { $0.cluster != nil }) else { return }
+        throw CommandError(
+            8005, "the machines have only the data of a cluster that was replaced",
+            remedy: "name the machines of its successor in the file; if those are lost, kho restore")
+    }
+
+    func situation() throws -> Situation {
+        try found.situation(secrets, version: version, hasArchive: preflight.hasArchive)
+    }
+
+    func inspect(patience: Int = electionSeconds) async throws {
+        found = try await Inspection(of: file, secrets, by: connections, patience: patience)
+    }
+
+    var runner: StepRunner { StepRunner(file, secrets, packages, connections, after: found) }
+
+    /// Plans and acts until nothing is left to do. Returns whether there was anything.
+    ///
+    /// - Parameter done: is told of each step that has been taken.
+    func converge(_ consent: Consent, done: (Step) -> Void = { _ in }) async throws -> Bool {
+        var approved: [Step] = []
+        for _ in 0..<Self.roundsMax {
+            let plan = Plan(try situation())
+            guard !plan.steps.isEmpty else {
+                if let obstacle = plan.obstacle { throw obstacle.error(found.silence) }
+                return !approved.isEmpty
+            }
+            if !plan.steps.allSatisfy(approved.contains) { try approve(plan, consent) }
+            approved += plan.steps
+            try await run(plan.steps, done: done)
+            try await inspect()
+        }
+        throw CommandError(
+            8005, "these steps have no lasting effect",
+            details: Plan(try situation()).steps.map { .verbatim(line($0)) },
+            remedy: "kho cluster health")
+    }
+
+    func run(_ steps: [Step], done: (Step) -> Void = { _ in }) async throws {
+        var runner = runner
+        for (index, step) in steps.enumerated() {
+            StandardStreams.writeError(asItIs: "[\(index + 1)/\(steps.count)] \(line(step))\n")
+            try await runner.run(step)
+            done(step)
+        }
+    }
+
+    // MARK: Asking
+
+    private func line(_ step: Step) -> String {
+        let names = step.nodes.isEmpty ? "" : step.nodes.joined(separator: " ") + ": "
+        return HumanText.escaped(names + Localization.current.text(step.phrase(installing: packages?.version ?? "")))
+    }
+
+    /// Prints the plan, and returns if it may be carried out.
+    func approve(_ plan: Plan, _ consent: Consent) throws {
+        for step in plan.steps {
+            StandardStreams.write(line(step) + "\n")
+            guard case .configure(let names) = step else { continue }
+            for machine in found.machines where names.contains(machine.name) { showDifferences(of: machine) }
+        }
+        if let obstacle = plan.obstacle { StandardStreams.warn(obstacle.error([]).message) }
+        if consent.isDryRun { throw CommandError.checkFailed("the machines differ from \(file.path)") }
+        for name in plan.leaving where !consent.removals.contains(name) { try confirmRemoval(of: name) }
+        guard !consent.yes else { return }
+        try Confirmation.ask("take these steps", act: "this plan", remedy: "--yes", refusal: "nothing was changed")
+    }
+
+    private func showDifferences(of machine: Machine) {
+        for (path, text) in machine.texts(by: file) {
+            guard let old = machine.report.text(path) else { continue }
+            for line in NodeSettings.differences(from: old, to: text) {
+                StandardStreams.write(HumanText.escaped("  \(machine.name):\(path)  \(line)") + "\n")
+            }
+        }
+        guard machine.report.has("secret", MachineReport.credentials), !machine.hasCredentials(by: file, secrets) else {
+            return
+        }
+        let note = Localization.current.text("differs in lines that are not shown")
+        StandardStreams.write("  \(machine.name):\(MachineReport.credentials)  \(note)\n")
+    }
+
+    private func confirmRemoval(of name: String) throws(CommandError) {
+        let reason: Message =
+            file[name] == nil
+            ? "the member \(name) is not in the file"
+            : "the machine of \(name) lacks that member's data; is its disk mounted?"
+        guard Confirmation.isPossible else { throw .usage(reason, remedy: "--remove \(name)") }
+        StandardStreams.warn(reason)
+        StandardStreams.prompt("to remove this member, type its name:")
+        guard readLine()?.trimmed == name else { throw CommandError(8009, "nothing was changed") }
+    }
+
+    /// Runs a command's body, and gives the errors of files the form of all others.
+    static func telling(_ body: () async throws -> Void) async throws {
+        do { try await body() } catch let error as FileError { throw CommandError.file(error) } catch let error
+            as ConfigurationError
+        {
+            throw CommandError.configuration(.relayed(error.message)).at(error.place)
+        }
+    }
+}

@@ -1,0 +1,205 @@
+import AdminWire
+import ClusterAdmin
+import Console
+import Core
+import Localization
+
+/// Carries out the steps of one plan: on a machine by its script, and in the cluster by the commands of `kho`, which
+/// make their own checks again.
+struct StepRunner {
+    private let file: ClusterFile
+    private let secrets: Secrets
+    private let packages: Packages?
+    private let connections: Connections
+    private let found: Inspection
+    /// The administration addresses of the members that have answered last. Other machines may have an old cluster.
+    private var members: [Endpoint]
+
+    /// For how long a node may stay silent or without a leader, and a backup or a drill may fail.
+    private static let patienceSeconds: Int = 180
+
+    init(
+        _ file: ClusterFile, _ secrets: Secrets, _ packages: Packages?, _ connections: Connections,
+        after found: Inspection
+    ) {
+        self.file = file
+        self.secrets = secrets
+        self.packages = packages
+        self.connections = connections
+        self.found = found
+        members = found.own.map(\.node.admin)
+    }
+
+    mutating func run(_ step: Step) async throws {
+        try connections.checkLocks()
+        let machines = found.machines.filter { step.nodes.contains($0.name) }
+        switch step {
+        case .secrets: try secrets.complete(changesAuthority: found.changesAuthority)
+        case .install, .certify, .configure, .setAside, .start, .serve: try change(machines, by: step)
+        case .form:
+            members = machines.map(\.node.admin)
+            try await waitForAnswers(of: members)
+            try kho(["init"])
+        case .add(let name):
+            try await waitForAnswers(of: machines.map(\.node.admin))
+            try await waitUntilWorking([])
+            try kho(["member", "add"] + machines.flatMap { ["--learner", $0.node.admin.description] })
+            try await waitUntilWorking([name])
+        case .promote(let name):
+            try await waitUntilWorking([name])
+            try kho(["member", "promote", name])
+        case .replace(let name, let successor):
+            try await waitUntilWorking([successor])
+            try kho(["member", "replace", name, "--by", successor, "--yes"])
+        case .remove(let name):
+            try await waitUntilWorking([])
+            try kho(["member", "remove", name, "--yes"])
+        case .fence(let id):
+            try await waitUntilWorking([])
+            try kho(["cluster", "fence", id])
+        case .restart(let names):
+            try await waitUntilWorking(names + file.voters.map(\.name))
+            try kho(["cluster", "restart"] + names)
+        case .register: try await register()
+        case .backup: try await repeating("backup", on: machines) { $0.hasBackup }
+        case .drill: try await repeating("drill", on: machines) { $0.hasDrill }
+        }
+    }
+
+    /// Runs a command of `kho` for the cluster. It speaks for itself, and may ask.
+    func kho(_ words: [String]) throws {
+        let reach = secrets.reach(members)
+        let options = [
+            ("--admin-endpoints", reach.adminEndpoints?.joined(separator: ",")), ("--cert", reach.certificate),
+            ("--cert-key", reach.key), ("--ca", reach.ca),
+        ]
+        let line = [InstalledPrograms.own] + words + options.flatMap { [$0.0, $0.1 ?? ""] }
+        let program = try Program(line, sharing: .errorsAndInput)
+        guard program.wait() == 0 else { throw CommandError.failedStep(on: nil, program) }
+    }
+
+    // MARK: Machines
+
+    private func change(_ machines: [Machine], by step: Step) throws {
+        let programs = try connections.expect(on: machines) { try bundle(of: step, for: $0) }
+        for (machine, program) in zip(machines, programs) {
+            let report = MachineReport(program.output)
+            if report.has("returned") {
+                StandardStreams.note("\(machine.name) has its disclosure log back from the archive")
+            }
+            guard report.has("incomplete") else { continue }
+            StandardStreams.warn("\(machine.name) may lack disclosure logs that the archive has")
+            for line in program.lastErrors.suffix(4) { StandardStreams.tell("  \(line)") }
+        }
+        guard case .setAside = step else { return }
+        StandardStreams.note("no erasure reaches /var/lib/kho/data.*: keep their audit files, then delete them")
+    }
+
+    private func bundle(of step: Step, for machine: Machine) throws -> Bundle {
+        switch step {
+        case .install:
+            return Bundle(["packages"], for: machine.name, packages: try packages.map(machine.packageFiles) ?? [])
+        case .certify:
+            let files = try machine.certificateFiles(in: file.name, secrets, changesAuthority: found.changesAuthority)
+            return Bundle(["certify"], for: machine.name, files: files)
+        case .configure:
+            return Bundle(["files"], for: machine.name, files: try machine.configurationFiles(by: file, secrets))
+        case .setAside: return Bundle(["set_aside"], for: machine.name)
+        case .start: return Bundle(["start", machine.logFolder(by: file)], for: machine.name)
+        case .serve: return Bundle(["serve"] + machine.units, for: machine.name)
+        default: throw CommandError.bug("\(step)")
+        }
+    }
+
+    /// Repeats an action until the node's archive shows its effect. A drill fails until the store has the pieces that
+    /// follow the backup, and a node that has just joined takes a moment to find that it needs a backup.
+    private func repeating(_ action: String, on machines: [Machine], until holds: (ArchiveStatus) -> Bool) async throws
+    {
+        let administration = try secrets.administration(at: machines.map(\.node.admin))
+        var clock = Stopwatch()
+        defer { clock.clear() }
+        while true {
+            let isLast = clock.seconds > Self.patienceSeconds
+            let programs = try connections.run(on: machines) { Bundle([action], for: $0.name) }
+            for _ in 0..<20 {
+                if let archive = (try? await administration.call(.nodeStatus))?.replica?.archive, holds(archive) {
+                    return
+                }
+                clock.pause(milliseconds: 500)
+            }
+            if isLast { throw CommandError.failedStep(on: machines[0].name, programs[0]) }
+        }
+    }
+
+    // MARK: The cluster
+
+    private mutating func register() async throws {
+        try await waitUntilWorking([])
+        for name in found.missingGateways {
+            let principal: Document = ["code": .string(name.system), "agency": .string(name.agency), "role": "gateway"]
+            _ = try await secrets.administration(at: members).call(
+                .catalogueApply, ApplyRequest(kind: "principal", object: principal))
+        }
+    }
+
+    /// Waits until nodes that have just started answer. The command that follows says why one does not.
+    private func waitForAnswers(of addresses: [Endpoint]) async throws {
+        let administration = try secrets.administration(at: addresses)
+        var clock = Stopwatch()
+        defer { clock.clear() }
+        while clock.seconds < 30,
+            await administration.askAll(addresses, .nodeIdentify).contains(where: { (try? $0.get()) == nil })
+        {
+            clock.pause(milliseconds: 200)
+        }
+    }
+
+    /// Waits for a leader, and until those of these nodes that are members have what it had committed. A node that
+    /// follows the leader has all the time that it needs to copy the state.
+    mutating func waitUntilWorking(_ names: [String]) async throws {
+        var clock = Stopwatch()
+        defer { clock.clear() }
+        var target: Int64?
+        var heard = 0
+        while true {
+            let status = try? await ClusterStatus.take(secrets.administration(at: members))
+            let waiting = status?.nodes.filter { names.contains($0.name) } ?? []
+            if let status, let committed = status.leader?.replica?.commitIndex {
+                members = status.nodes.filter { $0.answer != nil }.compactMap(\.endpoint)
+                let index = target ?? committed
+                target = index
+                if waiting.allSatisfy({ $0.works && $0.replica?.appliedIndex ?? 0 >= index }) { return }
+                if waiting.allSatisfy({ $0.answer?.knowsLeader == true }) { heard = clock.seconds }
+            }
+            guard clock.seconds < heard + Self.patienceSeconds else {
+                let down = waiting.filter { !$0.works }.map(\.name)
+                throw (down.isEmpty ? Plan.Obstacle.noLeader : .down(down)).error([])
+            }
+            clock.pause(milliseconds: 300)
+        }
+    }
+}
+
+extension Plan.Obstacle {
+    /// - Parameter details: why members do not answer.
+    func error(_ details: [Message]) -> CommandError {
+        switch self {
+        case .archiveInUse:
+            CommandError(
+                8005, "the machines have no cluster, but the archive has one",
+                remedy: "kho restore brings it back; a new cluster needs an empty archive")
+        case .noLeader:
+            .unreachable(
+                "the cluster has no leader", details: details,
+                remedy: "start the voters that are down; if most are lost, kho restore")
+        case .quorum(let name):
+            CommandError(
+                8005, "without \(name) the voters that work would be no majority", details: details,
+                remedy: "repair the others first, or give the new machine a name of its own")
+        case .down(let names):
+            CommandError(
+                8005, "these members do not work: \(names.joined(separator: ", "))", details: details,
+                remedy: "kho cluster health; repair them, or replace them in the file")
+        }
+    }
+}
