@@ -21,6 +21,7 @@ struct Kho: ParsableCommand {
     /// The discussion, which `kho --help` shows last, after the commands.
     static let closingNotes: String = """
         For the examples of all commands: kho help examples
+        For the commands for single nodes, members and the archive: kho help expert
         \(HelpLayout.connectionHint)
 
         Results are written to the standard output, messages to the standard error.
@@ -56,9 +57,12 @@ struct Kho: ParsableCommand {
             ("rules", RulesCommand.self), ("index", IndexCommand.self), ("access", AccessCommand.self),
         ]),
         ("Operators'", [
-            ("init", InitCommand.self), ("cluster", ClusterCommand.self), ("member", MemberCommand.self),
-            ("node", NodeCommand.self), ("config", ConfigCommand.self), ("cert", CertCommand.self),
-            ("archive", ArchiveCommand.self),
+            ("deploy", DeployCommand.self), ("restore", RestoreCommand.self), ("cluster", ClusterCommand.self),
+            ("cert", CertCommand.self),
+        ]),
+        (ExpertHelp.title, [
+            ("init", InitCommand.self), ("member", MemberCommand.self), ("node", NodeCommand.self),
+            ("config", ConfigCommand.self), ("archive", ArchiveCommand.self),
         ]),
         ("Auditors'", [("disclosure", DisclosureCommand.self), ("audit", AuditCommand.self)]),
     ]
@@ -75,6 +79,7 @@ enum Main {
         do {
             try Tether.becomeProgram()
             let topic = HelpLayout.connectionPage(for: Kho.words) ?? HelpExamples.page(for: Kho.words)
+                ?? ExpertHelp.page(for: Kho.words)
             if let page = try topic ?? ErrorHelp.page(for: Kho.words) { return StandardStreams.write(page) }
             var command = try Kho.parseAsRoot(Kho.words)
             if var asynchronous = command as? any AsyncParsableCommand {

@@ -13,9 +13,18 @@ import Testing
 
     @Test func examplesComeFirstAndExitStatusesLast() throws {
         let page = help(Kho.self)
-        let parts = ["kho start", "kho import", "kho scan", "CLERKS'", "OPERATORS'", "  init ", "Exit status:"]
+        let parts = ["kho start", "kho import", "kho scan", "CLERKS'", "OPERATORS'", "  deploy ", "Exit status:"]
         let positions = try parts.map { try #require(page.firstRange(of: $0), "\($0)").lowerBound }
         #expect(positions == positions.sorted())
+    }
+
+    @Test func theStepsOfADeploymentHaveAPageOfTheirOwn() throws {
+        let page = try #require(ExpertHelp.page(for: ["help", "expert"], in: Localization(.english)))
+        for name in ["init", "member", "node", "config", "archive"] {
+            #expect(page.contains("\n  \(name) "))
+            #expect(!help(Kho.self).contains("\n  \(name) "))
+        }
+        #expect(help(Kho.self).contains("\n  audit "))
     }
 
     @Test func aCommandsExamplesFollowItsOptions() {

@@ -16,7 +16,8 @@ enum HelpLayout {
     static func arranged(_ page: String) -> String {
         let page = HelpExamples.added(to: page)
         if page.contains(Kho.closingNotes) {
-            return page.replacing(Kho.closingNotes + "\n\n", with: "") + "\n\n" + Kho.closingNotes
+            let rest: String = ExpertHelp.removed(from: page).replacing(Kho.closingNotes + "\n\n", with: "")
+            return rest + "\n\n" + Kho.closingNotes
         }
         // An option with a text of its own stays, such as the --timeout of an export.
         let shared: [String] = connectionRows.filter { page.contains($0) }
