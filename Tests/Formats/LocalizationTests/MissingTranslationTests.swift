@@ -10,7 +10,7 @@ import Testing
         "Access/", "Backup/", "Catalogue/", "Configuration/", "Console/", "Imports/", "KhoClient/", "Tokens/",
         "Transport/", "AdminClient/", "AdminService/", "NodeFiles/Logs/DisclosureReading", "NodeFiles/Configuration/",
         "NodeFiles/Restore/", "kho/", "Archive/",
-        "Authority/", "ClusterAdmin/", "Inquiries/", "Recovery/", "Standalone/", "Transfer/", "Undo/",
+        "Authority/", "ClusterAdmin/", "Deploy/", "Inquiries/", "Recovery/", "Standalone/", "Transfer/", "Undo/",
     ]
     /// Sample data, and the part of the Swift client that `kho` does not call.
     private static let exceptions =
