@@ -25,7 +25,7 @@ machine() {
     mount -t overlay none -o "lowerdir=$2,upperdir=$disk/upper,workdir=$disk/work" "$root"
     mkdir -p "$root/var/lib/kho"
     mount --bind "$disk/kho" "$root/var/lib/kho"
-    chroot "$root" chown kho:kho /var/lib/kho
+    ! grep -q ^kho: "$root/etc/passwd" || chroot "$root" chown kho:kho /var/lib/kho
     boot "$1"
 }
 
