@@ -1,0 +1,52 @@
+# A part of `test-deploy`: a cluster of the last release, made by its manual, is adopted and upgraded under load.
+# shellcheck shell=bash disable=SC2034,SC2154 # `test-deploy` and deploy-steps.sh set and read the variables
+
+say "a cluster that is made by hand"
+mkdir "$scratch/older"
+for package in kho khod; do
+    dpkg-deb -R packages/"$package"_*.deb "$scratch/unpacked"
+    sed -i -E 's/^Version: .*$/Version: 0.5.0/; s/(kho \(= )[^)]*/\10.5.0/' "$scratch/unpacked/DEBIAN/control"
+    [ -z "$old" ] || cp "$old/$package" "$scratch/unpacked/usr/lib/kho"
+    dpkg-deb -Znone -b "$scratch/unpacked" "$scratch/older/$package.deb" >/dev/null
+    rm -r "$scratch/unpacked"
+done
+expect kho cert ca --dir secrets --cluster bac-giang
+expect kho cert client --dir secrets --role administrator --agency van-hanh --system an --name admin
+expect kho node backup-key secrets/backup.key
+power_on "${six[@]}"
+for name in n1 n2 n3 q1; do
+    root=$machines/$name role=storage
+    [ $name != q1 ] || role=query
+    cp "$scratch"/older/*.deb "$root/root"
+    expect on $name apt-get install -q -y --no-install-recommends /root/kho.deb /root/khod.deb
+    expect kho cert node --dir secrets --name $name --host "${address[$name]}"
+    sed -E "s#([\"/])[nq]1(\"|\.)#\1$name\2#; s/10\.1\.0\.[0-9]+/${address[$name]}/; /^encryption = /d" \
+        "$root/etc/kho/$role.toml.example" >"$root/etc/kho/khod.toml"
+    install -m 444 secrets/{$name,ca}.crt "$root/etc/kho"
+    install -m 400 secrets/{$name,backup}.key "$root/var/lib/kho/keys"
+    expect on $name chown -R kho:kho /var/lib/kho
+    [ $name != q1 ] || printf '[disclosures]\nkeep_days = 3650\n' >>"$root/etc/kho/khod.toml"
+    expect on $name kho node new
+    expect on $name systemctl start khod
+done
+expect kho context add bac-giang --admin-endpoints "${address[n1]},${address[n2]},${address[n3]}" \
+    --cert secrets/admin.crt --cert-key secrets/admin.key --ca secrets/ca.crt
+expect kho context use bac-giang
+until_done "${old:-$shared/bin}/kho" init --query "${address[q1]}"
+fill
+start_load
+
+say "it is adopted and upgraded, and gets an archive and a second site"
+write_file
+write_credentials "$secret"
+leaves_alone 78 "disclosures.keep_days = 3650" kho deploy --yes
+sed -i '/^\[settings\]/a disclosures.keep_days = 3650' cluster.toml
+shown kho deploy --yes
+said 'n1:/etc/kho/khod.toml  + archive.folder = "/var/backups/kho"'
+expect on n1 sh -c 'grep "A storage node" /etc/kho/khod.toml.2*'
+check_load
+version=$(kho --version)
+expect jq -e "[.nodes[].version] | unique == [\"${version##* }\"]" <(kho cluster status -o json)
+has_roles n1:voter n2:voter n3:voter n4:learner q1:query q2:query
+shown kho deploy --finish-upgrade --yes
+is_deployed
