@@ -1,42 +1,8 @@
 # Part of `test`, which sources this: the archive's units with an S3 store, set up as in docs/operating/archive.md.
 # shellcheck shell=bash disable=SC2154 # `test` sets $kho, $machines, $scratch and $weed
 
-say "an S3 store"
-secret=$(openssl rand -hex 16)
-cat >"$scratch/rclone.conf" <<END
-[far]
-type = s3
-provider = Other
-endpoint = http://127.0.2.1:8333
-access_key_id = kho
-secret_access_key = $secret
-no_check_bucket = true
-END
-# The user kho has no right of its own.
-jq -n --arg secret "$secret" '{identities: [
-    {name: "admin", credentials: [{accessKey: "admin", secretKey: $secret}], actions: ["Admin"]},
-    {name: "kho", credentials: [{accessKey: "kho", secretKey: $secret}]}]}' >"$scratch/s3.json"
-mkdir "$scratch/store"
-start_store() {
-    env -i -C "$scratch/store" "$weed" server -s3 -s3.config="$scratch/s3.json" -dir=. \
-        -ip=127.0.2.1 -ip.bind=127.0.2.1 -master.telemetry=false -s3.port.iceberg=0 -volume.max=32 \
-        -master.volumeSizeLimitMB=64 >>"$scratch/store/log" 2>&1 &
-    store=$!
-}
-# No setting of the user may lead rclone to another store.
-far() { env -i PATH="$PATH" HOME="$scratch" rclone --config "$scratch/rclone.conf" "$@"; }
-# stored PATTERN: lists such files of the bucket, and fails if there are none.
-stored() { far lsf --recursive --files-only --include "$1" far:kho-archive | grep .; }
-# bucket QUERY [OPTION...]: a PUT by the store's administrator.
-bucket() {
-    curl -sS --fail-with-body --noproxy '*' --aws-sigv4 aws:amz:us-east-1:s3 --user "admin:$secret" \
-        -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' -X PUT "http://127.0.2.1:8333/kho-archive$1" "${@:2}"
-}
-start_store
-until_done bucket '' -H 'x-amz-bucket-object-lock-enabled: true'
-"$kho" archive policy kho-archive | jq '.Statement[].Principal = "*"' >"$scratch/policy.json"
-expect bucket '?policy=' --data-binary "@$scratch/policy.json"
-until_done far lsf far:kho-archive
+# shellcheck source=store.sh
+source "$here/store.sh"
 
 # archive_on NAME KEY: configures a node to archive, with this value of [backup] key.
 archive_on() {
