@@ -29,7 +29,7 @@ import Testing
     @Test func anotherFolderLendsTheBackupsThatThePiecesFollow() throws {
         let archive = try TestArchive.forty(backups: [5, 12, 30])
         try archive.piece(11...35)
-        let store = archive.folder + "/store"
+        let store = archive.folder + "-store"
         try FileAccess.makeFolders(store)
         for name in ["/5.kho", "/12.kho"] {
             try FileAccess.replace(store + name, FileAccess.bytes(archive.folder + name))
@@ -48,7 +48,7 @@ import Testing
     @Test func anotherFolderLendsTheBackupAfterAGap() throws {
         let archive = try TestArchive.forty(backups: [10, 22, 35])
         for indexes: ClosedRange<UInt64> in [11...15, 21...40] { try archive.piece(indexes) }
-        let store = archive.folder + "/store"
+        let store = archive.folder + "-store"
         try FileAccess.makeFolders(store)
         let bytes = try FileAccess.bytes(archive.folder + "/22.kho")
         FileAccess.removeTree(archive.folder + "/22.kho")
