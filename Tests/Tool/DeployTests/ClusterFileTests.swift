@@ -66,7 +66,7 @@ import Testing
         ("query.q1 = \"10.1.0.21\"\nhttp", "#\n#", 4, "a query node"),
         ("s3://s3.dr.example/", "s3://", 3, "s3://HOST/BUCKET"), ("kho-archive", "kho $(id)", 3, "s3://HOST/BUCKET"),
         ("keep_days = 60", "keep_day = 60", 15, "archive.keep_days"), ("= 500", "= 0", 16, "must be from 1"),
-        ("limits.connections", "listen.admin", 16, "sets listen.admin itself"),
+        ("limits.connections", "listen.admin", 16, "listen.admin is set by"),
         ("[settings]", "[setings]", 15, "unknown"),
     ])
     func aMistakeNamesItsLine(_ old: String, _ new: String, _ line: Int, _ words: String) throws {

@@ -33,7 +33,7 @@ struct NodeSettings {
         func entries(of table: String, besides own: [String]) throws -> [(line: Line, number: Int)] {
             try file.entries.filter { $0.key.hasPrefix(table + ".") }.map { entry in
                 let key = String(entry.key.dropFirst(table.count + 1))
-                if Self.has(own, key) { throw file.mistake(entry.key, "kho deploy sets \(key) itself") }
+                if Self.has(own, key) { throw file.mistake(entry.key, "\(key) is set by kho deploy") }
                 return ((key, entry.value), entry.line)
             }
         }

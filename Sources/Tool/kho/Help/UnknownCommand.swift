@@ -67,6 +67,9 @@ enum UnknownCommand {
 
     /// The error for the first unknown command; nil if every word that must name a command does.
     static func error(in words: [String]) -> CommandError? {
+        if words.first == "restore", words.dropFirst().first?.hasPrefix("-") == false {
+            return .usage("a backup or an archive is restored on the machine of its node", remedy: "kho node restore")
+        }
         var path: [String] = []
         var commands = Kho.all
         var takesWords = false
