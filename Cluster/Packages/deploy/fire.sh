@@ -9,7 +9,8 @@ leaves_alone 1 "the cluster is not lost" kho restore --site second --cluster bac
 say "a revocation and an erasure reach only the archive"
 for name in n4 q2; do power_off $name; done
 for code in tt-2026-014 tt-2026-015; do expect kho agreement revoke $code; done
-expect as owner delete ho-kinh-doanh 2400000002 --erase --yes
+# The answer to the person is incomplete while members are down.
+as owner delete ho-kinh-doanh 2400000002 --erase --yes >"$scratch/last" 2>&1 || said "this key is erased"
 expect as owner put ho-kinh-doanh 2400009999 name="Before the fire" commune=viet-yen
 until_done has_stored n1 "$(applied_index)"
 for name in n1 n2 n3 q1; do power_off $name; done
