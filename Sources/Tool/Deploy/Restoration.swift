@@ -135,6 +135,7 @@ package struct Restoration {
         }
         let founder = source?.node ?? first
         try found(on: founder, from: source, in: session)
+        StandardStreams.note("this command takes the backup itself, and query nodes get their logs back when they join")
         try activate(file)
         // The new cluster knows only the cluster of its data as a predecessor, which need not be the one that ran last.
         let others = session.found.machines.filter { $0.cluster != nil && $0.name != founder }.map(\.name)
