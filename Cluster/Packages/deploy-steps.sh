@@ -136,3 +136,4 @@ check_load() {
 applied_index() { kho cluster status -o json | jq '[.nodes[].appliedIndex // 0] | max'; }
 # has_stored NAME INDEX
 has_stored() { kho node status "$1" -o json | jq -e "[.. | .storedIndex? // empty][0] >= $2"; }
+is_fenced() { curl --silent "http://${address[$1]}:7403/readyz" | grep fenced; }

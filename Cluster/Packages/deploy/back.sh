@@ -32,3 +32,9 @@ shown kho restore --at "$moment" --cluster bac-giang
 expect as owner get ho-kinh-doanh 2400009999
 ! as owner get ho-kinh-doanh 2400007777 >"$scratch/last" 2>&1 || failed "the later write is there"
 is_deployed
+
+say "the site that burnt two clusters ago is still fenced, and can be deployed again"
+power_on n1 n2 n3 q1
+for name in n1 n2 n3 q1; do until_done is_fenced $name; done
+sed -i 's/^active = .*/active = "main"/' cluster.toml
+leaves_alone 2 "n1 n2 n3 q1: stop, and move the data directory aside" kho deploy --dry-run

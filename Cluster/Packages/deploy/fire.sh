@@ -35,7 +35,6 @@ until_done kho cluster health
 
 say "the main site boots again, and serves nobody"
 power_on n1 n2 n3 q1
-is_fenced() { curl --silent "http://${address[$1]}:7403/readyz" | grep fenced; }
 for name in n1 n2 n3 q1; do until_done is_fenced $name; done
 ! query=${address[q1]} as owner get ho-kinh-doanh 2400000001 >"$scratch/last" 2>&1 || failed "the old q1 serves"
 # Its disclosure log is lost later, when the store has it.

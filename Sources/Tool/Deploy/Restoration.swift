@@ -143,7 +143,15 @@ package struct Restoration {
         if source?.node != nil {
             StandardStreams.note("when the cluster is healthy, delete /var/lib/kho/data/lost on \(founder)")
         }
+        let earlier = (session.found.formerClusters + [session.found.clusterID].compactMap(\.self)).unique
         try await session.inspect()
+        // A restoration carries no fences over, and a site that burnt before may still come back.
+        let known = session.found.formerClusters
+        let forgotten = earlier.filter { !known.contains($0) }
+        if !forgotten.isEmpty {
+            try await session.run(forgotten.map(Step.fence))
+            try await session.inspect()
+        }
         return true
     }
 
