@@ -71,7 +71,7 @@ piece=kho-archive/$(head -n 1 "$scratch/last")
 expect far deletefile "far,access_key_id=admin:$piece"
 drill_ends_with 2
 until_done archive_health '.ok | not'
-expect far copy --checksum --s3-no-head "$machines/n2/var/backups/kho/pieces" far:kho-archive/pieces
+expect far copy --checksum --s3-no-head "$machines/n2/var/backups/kho/pieces" far:kho-archive/pieces/
 expect on n2 systemctl start kho-drill
 until_done archive_health '.ok and (.warning | not)'
 
