@@ -33,9 +33,7 @@ bucket() {
         -H 'x-amz-content-sha256: UNSIGNED-PAYLOAD' -X PUT "http://127.0.2.1:8333/kho-archive$1" "${@:2}"
 }
 start_store
-# A store that is still starting can make the bucket and answer with an error.
-make_bucket() { bucket '' -H 'x-amz-bucket-object-lock-enabled: true' || bucket '' -I -X HEAD; }
-until_done make_bucket
+until_done bucket '' -H 'x-amz-bucket-object-lock-enabled: true'
 "$kho" archive policy kho-archive | jq '.Statement[].Principal = "*"' >"$scratch/policy.json"
 expect bucket '?policy=' --data-binary "@$scratch/policy.json"
 until_done far lsf far:kho-archive
