@@ -88,7 +88,7 @@ expect far copyto --s3-no-head "$machines/n2/var/backups/kho/$piece" "far:kho-ar
 
 say "an extraction reads a backup that only the store has"
 until_done has_sent_all n2
-backup=$(on n2 find /var/backups/kho -maxdepth 1 -name 'n2-*-verified.kho' | head -n 1)
+backup=$(on n2 find /var/backups/kho -maxdepth 1 -name 'n2-*-verified.kho' | sort | tail -n 1)
 expect on n2 kho node verify "$backup" --backup-key /var/lib/kho/keys/backup.key -o json
 index=$(sed -nE 's/.*"appliedIndex": ([0-9]+).*/\1/p' "$scratch/last")
 # A copy of the folder, without its backups and its first piece.
