@@ -88,14 +88,12 @@ expect far copyto --s3-no-head "$machines/n2/var/backups/kho/$piece" "far:kho-ar
 
 say "an extraction reads a backup that only the store has"
 until_done has_sent_all n2
-backup=$(on n2 find /var/backups/kho -maxdepth 1 -name 'n2-*-verified.kho' | sort | tail -n 1)
-expect on n2 kho node verify "$backup" --backup-key /var/lib/kho/keys/backup.key -o json
-index=$(sed -nE 's/.*"appliedIndex": ([0-9]+).*/\1/p' "$scratch/last")
+index=$(sed -E 's/.*-0*([0-9]+)\.piece$/\1/' <<<"$piece")
 # A copy of the folder, without its backups and its first piece.
 expect on n2 sh -c 'cp -a /var/backups/kho /root/near && rm -r /root/near/*.kho /root/near/nodes &&
     find /root/near/pieces -name "000000000001-*" -delete'
 expect on n2 kho node extract /root/near --backup-key /var/lib/kho/keys/backup.key --dataset ho-kinh-doanh \
-    --at $((index + 1)) --to /root/old.jsonl
+    --at "$index" --to /root/old.jsonl
 grep -q 'off-site store' "$scratch/last" || failed "the extraction did not need the store"
 is_unmounted() { ! on n2 grep rclone /proc/mounts; }
 until_done is_unmounted

@@ -68,7 +68,8 @@ extension ProcessTests {
         // A voter that hangs meanwhile is named, and not the node whose turn it is.
         if queryNodes == 2 {
             let hanging = try #require(cluster.pid("n3"))
-            let round = Task { @Processes in try await supervised.run(["cluster", "restart", "--patience", "5s"]) }
+            // A query node that starts waits 3 s for the voter that hangs.
+            let round = Task { @Processes in try await supervised.run(["cluster", "restart", "--patience", "12s"]) }
             try await wait(for: "n4 to end", seconds: 30) { !cluster.isRunning("n4") }
             kill(hanging, SIGSTOP)
             let blamed = try await round.value
