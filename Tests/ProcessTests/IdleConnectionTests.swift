@@ -11,9 +11,12 @@ extension ProcessTests {
     private static let idleConnections = 400
     /// Kilobytes that the node may gain beside its connections.
     private static let idleSlack = 3_000
-    /// Switches off what the C library keeps for each thread: a cache, and the free end of its heap. No call returns
-    /// these megabytes, and their number depends on the order in which the connections were served.
-    private static let noReserves = ["GLIBC_TUNABLES": "glibc.malloc.tcache_count=0:glibc.malloc.trim_threshold=0"]
+    /// Switches off what the C library keeps for each thread: a cache, the free end of its heap, and the fast bins,
+    /// one block of which keeps that end from shrinking. No call returns these megabytes, and their number depends on
+    /// the order in which the connections were served.
+    private static let noReserves = [
+        "GLIBC_TUNABLES": "glibc.malloc.tcache_count=0:glibc.malloc.trim_threshold=0:glibc.malloc.mxfast=0"
+    ]
 
     private static let idleCatalogue = """
         kind: agency
