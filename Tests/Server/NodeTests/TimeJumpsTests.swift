@@ -37,8 +37,10 @@ import Testing
         rig.jump(hours: 100)
         rig.run(hours: 23)
         #expect(rig.expiry == 28)
+        #expect(rig.jumps.daysLate == 4)
         rig.run(hours: 1)
         #expect(rig.expiry == 129)
+        #expect(rig.jumps.daysLate == 0)
     }
 
     @Test func aSingleVotersJumpsTotal31DaysUntilItHasRunForADay() {

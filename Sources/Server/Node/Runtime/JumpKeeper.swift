@@ -1,4 +1,5 @@
 import Core
+import Logging
 import NodeFiles
 import Replica
 import Store
@@ -41,8 +42,8 @@ final class JumpKeeper: Sendable {
     /// The latest time by which files may expire, in milliseconds since 1970.
     var expiryTime: Int64 { state.withLock { $0.jumps.expiryTime } }
 
-    func start(store: StateStore, replica: Replica) {
-        let task = Task { await run(store, replica) }
+    func start(store: StateStore, replica: Replica, logger: Logger) {
+        let task = Task { await run(store, replica, logger) }
         state.withLock { $0.task = task }
     }
 
@@ -53,9 +54,10 @@ final class JumpKeeper: Sendable {
         await task?.value
     }
 
-    private func run(_ store: StateStore, _ replica: Replica) async {
+    private func run(_ store: StateStore, _ replica: Replica, _ logger: Logger) async {
         var polled = MonotonicTime.now()
         var polls = 0
+        var daysLate: Int64 = 0
         // The last round follows the cancellation, so that a node that runs only for moments keeps count too.
         var isLast = false
         while !isLast {
@@ -72,6 +74,12 @@ final class JumpKeeper: Sendable {
                 if hasCaughtUp { state.keepsTime = false }
                 return (state.jumps, hasCaughtUp)
             }
+            if jumps.daysLate > daysLate {
+                logger.warning(
+                    "the log time has jumped: backups, pieces and disclosure files expire late until it is trusted",
+                    metadata: ["daysLate": "\(jumps.daysLate)", "remedy": "let the node run for 24 hours"])
+            }
+            daysLate = jumps.daysLate
             guard isLast || hasCaughtUp || polls % Self.pollsPerWrite == 1 else { continue }
             await Blocking.run { [files] in
                 files.write(jumps)

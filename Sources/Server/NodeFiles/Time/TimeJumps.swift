@@ -46,6 +46,9 @@ package struct TimeJumps: Equatable, Sendable {
 
     var numbers: [UInt64] { [expiryTime, limitBase, onProbation, served, ran, last].map { UInt64(bitPattern: $0) } }
 
+    /// The whole days by which files expire late.
+    package var daysLate: Int64 { (last - expiryTime) / 86_400_000 }
+
     /// The latest time to which the log time of a cluster of so many voters may jump.
     package func limit(voters: Int) -> LogTime {
         LogTime(milliseconds: voters > 1 ? .max : limitBase + Limits.loneJumpMilliseconds)

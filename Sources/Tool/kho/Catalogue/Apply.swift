@@ -83,6 +83,7 @@ struct ApplyOptions: ParsableArguments {
         }
         output.print(outcome, isDryRun: true)
         outcome.tellWidened(by: changes)
+        await ExampleSharing.warnOfAgreement(keptBy: changes, try cluster.administration())
     }
 
     private static func unapplied(_ changes: [ObjectChange]) -> Report {
