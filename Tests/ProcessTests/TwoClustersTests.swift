@@ -44,7 +44,7 @@ extension ProcessTests {
         // The old nodes come back. At first only the query address shows it, then the administration addresses.
         for name in ["n1", "n2", "n4"] { try cluster.start(name) }
         try await until("cluster health", says: "cluster \(old): n4 \(query.clientAddress)")
-        try expect("put d k f=v", 1, "the addresses answer as different clusters")
+        for line in ["put d k f=v", "get d k"] { try expect(line, 1, "the addresses answer as different clusters") }
         try expect("context add main --admin-endpoints \(members.address("n1")),\(members.address("n3"))", 0)
         let split = "the addresses answer as different clusters"
         try expect("cluster health", 2, split)

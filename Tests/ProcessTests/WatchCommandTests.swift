@@ -261,7 +261,9 @@ extension ProcessTests {
         try context("add", "other", "--endpoints", endpoints)
         try context("use", "other")
         try await followed.agree(["scan", "watch", "count"])
-        try await copies(2)
-        #expect(try Files.text(err).contains("only a former cluster of context main answers"))
+        try await wait(for: "the refusal", seconds: 30) {
+            try Files.text(err).contains("only a former cluster of context main answers")
+        }
+        try await copies(1)
     }
 }

@@ -179,5 +179,13 @@ import Testing
         #expect(seen("a", "a", "c", "b").clusters == ["b", "c", "a"])
         #expect(seen("a").objection?.remedy?.description.contains("kho context add main --cluster-id a;") == true)
         #expect(seen("c", "b").objection?.details == ["cluster b, used so far: n b:1", "cluster c: n c:1"])
+
+        // Records are read only from a cluster that no other may have replaced.
+        #expect(seen("c").objection(toReading: "c") == nil)
+        #expect(seen("a", "b").objection(toReading: "b") == nil)
+        #expect(seen("a", "b").objection(toReading: "a") != nil)
+        #expect(seen("a").objection(toReading: "a") != nil)
+        #expect(seen("b", "c").objection(toReading: "b") != nil)
+        #expect(ClusterSightings(all: seen("a", "b").all).objection(toReading: "a") != nil)
     }
 }

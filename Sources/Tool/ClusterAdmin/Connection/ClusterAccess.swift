@@ -27,7 +27,7 @@ package struct ClusterAccess: Sendable {
     }
 
     /// A client of the query nodes, connected: nobody there shows at once and not only at the deadline. It has the
-    /// context of `forRecords`.
+    /// context of `forRecords`. It refuses a cluster that another may have replaced.
     ///
     /// - Parameters:
     ///   - toWrite: refuses unless the query nodes answer as one cluster.
@@ -57,7 +57,11 @@ package struct ClusterAccess: Sendable {
                 found.survey.sightings.all += others.filter { !found.survey.sightings.all.contains($0) }
             }
             watch.take(found.survey)
-            do throws(CommandError) { try ContextWatch.admit(found.survey.sightings, isChange: toWrite) } catch {
+            do throws(CommandError) {
+                let cluster = found.survey.cluster(at: endpoints.value)
+                if !toWrite, let objection = found.survey.sightings.objection(toReading: cluster) { throw objection }
+                try ContextWatch.admit(found.survey.sightings, isChange: toWrite)
+            } catch {
                 found.client.close()
                 throw error
             }

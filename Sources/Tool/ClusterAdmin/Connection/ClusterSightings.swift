@@ -52,6 +52,11 @@ package struct ClusterSightings: Equatable, Sendable {
         )
     }
 
+    /// Why no record may be read from this cluster: another may have replaced it, and revoked rights since.
+    func objection(toReading cluster: String?) -> CommandError? {
+        cluster == known?.id && clusters.allSatisfy { $0 == cluster || isFormer($0) } ? nil : objection
+    }
+
     /// The addresses in their order, without those at which another cluster than this one has answered.
     func addresses(_ addresses: [Endpoint], of cluster: String?) -> [Endpoint] {
         addresses.filter { address in !all.contains { $0.address == address && $0.cluster != cluster } }
