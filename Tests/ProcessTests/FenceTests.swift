@@ -94,12 +94,17 @@ extension ProcessTests {
         sites.cluster.killAll()
         try sites.recover("n2")
         #expect(try await sites.add("n6", at: "n2").contains("is fenced"))
+        try await wait(for: "both fences on n6", seconds: 30) { try sites.ledger("n6").fences.count == 2 }
 
-        // The old query node boots alone. Clients go to their next address.
+        // The old query node boots alone, and no node that it calls runs. Clients go to their next address.
+        sites.cluster.kill("n2")
         try sites.start("n4")
         try await sites.until("cluster health", at: "n4", status: 2, says: "has replaced this one")
         try await sites.until("get d k", at: "n2", clients: ["n4"], status: 69, says: "Connection refused")
-        #expect(try sites.kho("get d k", at: "n2", clients: ["n4", "n6"]).status != 69)
+        try sites.start("n2")
+        try await wait(for: "the next address", seconds: 30) {
+            try sites.kho("get d k", at: "n2", clients: ["n4", "n6"]).status != 69
+        }
         try await wait(for: "the fence on the disk", seconds: 30) { try !sites.ledger("n4").inForce(on: old).isEmpty }
 
         // The old voter hears of it from the query node, which has restarted, while the successor is down.
@@ -140,7 +145,13 @@ extension ProcessTests {
         let spare = try sites.node("n3").configuration
         try sites.cluster.command(["node", "restore", backup, "--key", sites.key, "--config", spare])
         try sites.start("n3")
-        #expect(try await sites.add("n5", at: "n3").contains("is a trial and stops nothing"))
+        #expect(try await sites.add("n5", at: "n3").contains("still runs, so this one is a trial"))
+
+        // The same while the trial cannot reach the running cluster.
+        for name in ["n1", "n2", "n4"] { _ = sites.cluster.stop(name) }
+        try await sites.until("member add --learner \(try sites.admin("n5"))", at: "n3", says: "has no address of")
+        try sites.start("n1", "n2", "n4")
+        try await sites.until("cluster verify --quick", at: "n1")
 
         // The running cluster calls this one, which has its standby's address.
         try sites.recover("n2", "--force")
@@ -150,5 +161,10 @@ extension ProcessTests {
         for name in ["n2", "n3"] { #expect(try sites.ledger(name).fences.isEmpty) }
         for name in ["n1", "n4"] { #expect(try sites.ledger(name).isEmpty) }
         try await sites.until("agency list", at: "n4")
+
+        // An administrator's word stops the old nodes, although they call no node of that cluster.
+        let old = try #require(try sites.ledger("n3").predecessors.first).cluster
+        try await sites.until("cluster fence \(old)", at: "n3")
+        try await sites.until("agency list", at: "n1", status: 1, says: "this node is fenced by cluster")
     }
 }

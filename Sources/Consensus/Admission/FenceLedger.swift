@@ -7,18 +7,30 @@ import Core
 /// any order come to the same fences, and a fence that was lifted stays lifted when it is shown again. It is not in the
 /// replicated log, since a node must obey a fence without a quorum.
 ///
-///     predecessors u16 | each: cluster 16, addresses u16, each a string16 | fences u16 | each with a length u16
+///     predecessors u16 | each: cluster 16, addresses, peers | fences u16 | each with a length u16
+///
+/// Addresses and peers are lists: a count u16, and each as a string16.
 package struct FenceLedger: Equatable, Sendable {
     /// A cluster whose data this one began with.
     package struct Predecessor: Equatable, Sendable {
         package let cluster: ClusterID
         /// Its members' administration addresses.
         package let addresses: [String]
+        /// Its members' peer addresses.
+        package let peers: [String]
 
-        package init(_ cluster: ClusterID, addresses: [String]) {
+        package init(_ cluster: ClusterID, addresses: [String], peers: [String] = []) {
             self.cluster = cluster
             self.addresses = addresses
+            self.peers = peers
         }
+    }
+
+    /// A fence, and where a node may be that has to obey it.
+    package struct Call: Hashable, Sendable {
+        /// `Fence.encoded`
+        package let fence: [UInt8]
+        package let peer: Endpoint
     }
 
     /// The first byte of a message between members that carries a ledger.
@@ -41,6 +53,21 @@ package struct FenceLedger: Equatable, Sendable {
     /// Whether a node of this cluster tells the ledger again and again: it has a statement on the cluster itself. A
     /// member may have lost the message, or lacked the signer in its catalogue.
     package func isRepeated(in own: ClusterID) -> Bool { fences.contains { $0.cluster == own } }
+
+    /// What every member repeats each second: it shows the fence on each predecessor at that cluster's addresses.
+    ///
+    /// No answer ends that, since an old node may lose the fence to a full disk, or return with an older directory.
+    ///
+    /// - Parameters:
+    ///   - members: the peer addresses of the own cluster, which are left out.
+    ///   - isExpired: whether the signer's certificate has expired, so that no node would take the fence.
+    package func calls(sparing members: [String], isExpired: (Fence) -> Bool) -> [Call] {
+        predecessors.flatMap { predecessor -> [Call] in
+            guard let fence = inForce(on: predecessor.cluster).first(where: { !isExpired($0) }) else { return [] }
+            let peers = predecessor.peers.filter { !members.contains($0) }.compactMap { Endpoint($0) }
+            return peers.map { Call(fence: fence.encoded(), peer: $0) }
+        }
+    }
 
     /// Whether the ledger has this statement, or one that supersedes it.
     package func knows(_ fence: Fence) -> Bool { fences.contains { $0.hasSubject(of: fence) && !fence.supersedes($0) } }
@@ -82,8 +109,10 @@ package struct FenceLedger: Equatable, Sendable {
         out.write(UInt16(predecessors.count))
         for predecessor in predecessors {
             predecessor.cluster.write(to: &out)
-            out.write(UInt16(predecessor.addresses.count))
-            for address in predecessor.addresses { out.write16(address) }
+            for list in [predecessor.addresses, predecessor.peers] {
+                out.write(UInt16(list.count))
+                for address in list { out.write16(address) }
+            }
         }
         out.write(UInt16(fences.count))
         for fence in fences { out.write16(fence.encoded()) }
@@ -96,12 +125,17 @@ package struct FenceLedger: Equatable, Sendable {
             var ledger = FenceLedger()
             for _ in 0..<(try reader.readUInt16()) {
                 let cluster = try ClusterID.read(from: &reader)
-                var addresses: [String] = []
-                for _ in 0..<(try reader.readUInt16()) { addresses.append(try reader.readString16()) }
-                ledger.add(Predecessor(cluster, addresses: addresses))
+                let addresses = try Self.list(from: &reader)
+                ledger.add(Predecessor(cluster, addresses: addresses, peers: try Self.list(from: &reader)))
             }
             for _ in 0..<(try reader.readUInt16()) { ledger.add(try Fence(decoding: try reader.copiedBytes16())) }
             return ledger
         }
+    }
+
+    private static func list(from reader: inout ByteReader) throws(DecodingError) -> [String] {
+        var addresses: [String] = []
+        for _ in 0..<(try reader.readUInt16()) { addresses.append(try reader.readString16()) }
+        return addresses
     }
 }

@@ -27,7 +27,7 @@ package protocol PeerDelegate: AnyObject, Sendable {
     /// A node of another cluster with this one's name has called, and is refused. Returns the fence to show it, of at
     /// most `Fence.bytesMax` bytes.
     func fence(for caller: PeerIdentity, standing: PeerStanding, certificate: TLSPeer) -> [UInt8]?
-    /// A node that this one has dialled is of another cluster, and has shown these bytes. Nothing is checked yet.
+    /// A node of another cluster has shown these bytes, whichever side has dialled. Nothing is checked yet.
     func wasShown(fence: [UInt8])
     /// An attempt to open the consensus lane has failed. Comes after the `wasShown` of that attempt.
     func missed(_ node: NodeID)

@@ -34,7 +34,7 @@ final class PeerHandler: ChannelInboundHandler {
 
     /// The refusal that a fence follows, as a message. Older releases take the second byte for words that they cannot
     /// print, and read no further.
-    private static let refusalWithFence: [UInt8] = [PeerRefusal.wrongCluster.rawValue, 1]
+    static let refusalWithFence: [UInt8] = [PeerRefusal.wrongCluster.rawValue, 1]
 
     private let shared: PeerShared
     private let side: Side
@@ -161,11 +161,13 @@ final class PeerHandler: ChannelInboundHandler {
     private func take(_ kind: PeerFrameKind, _ body: [UInt8]) {
         switch (phase, kind) {
         case let (.greeting(peer), .hello): welcome(peer, body)
-        case (.greeting, .refusal) where body == Self.refusalWithFence && isCaller:
+        case (.greeting, .refusal) where body == Self.refusalWithFence:
             awaitsFence = true
             decoder.bytesMax = Fence.bytesMax
         case (.greeting, .message) where awaitsFence:
             shared.delegate.wasShown(fence: body)
+            // A `FenceCourier` has refused nothing that this node asked for.
+            guard isCaller else { return refuse(.wrongCluster, tell: false) }
             refuse(.byPeer, PeerRefusal.wrongCluster.description, tell: false)
         case (.greeting, .refusal):
             let reason = body.first.flatMap { PeerRefusal(rawValue: $0) }

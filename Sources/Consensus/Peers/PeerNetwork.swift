@@ -30,6 +30,7 @@ package final class PeerNetwork: Sendable {
     private let readers: [any EventLoop]
     private let listen: Endpoint
     private let acceptor: PeerAcceptor
+    private let courier: FenceCourier
     private let state = Mutex(State())
     /// Apart from `state`: `send` asks it for every message.
     private let links = Mutex<[Way: PeerLink]>([:])
@@ -57,6 +58,7 @@ package final class PeerNetwork: Sendable {
         self.readers = Array(readers.prefix(PeerLane.readsMax))
         self.listen = listen
         acceptor = PeerAcceptor(shared)
+        courier = FenceCourier(shared, group: group)
     }
 
     /// Listens. Once, before or after `setPeers`.
@@ -137,6 +139,9 @@ package final class PeerNetwork: Sendable {
 
     private func link(to node: NodeID, _ lane: PeerLane) -> PeerLink? { links.withLock { $0[Way(node: node, lane: lane)] } }
 
+    /// Makes one attempt to show a fence to a node of another cluster. Any thread; never waits.
+    package func show(_ call: FenceLedger.Call) { courier.begin(call) }
+
     /// Where the node is reached at this moment; nil if it is not.
     package func address(of node: NodeID) -> String? { link(to: node, .consensus)?.openEndpoint?.description }
 
@@ -162,6 +167,7 @@ package final class PeerNetwork: Sendable {
             state.isStopped = true
             return state.listener
         }
+        courier.stop()
         try? await listener?.close().get()
         let all = links.withLock { links in
             defer { links = [:] }

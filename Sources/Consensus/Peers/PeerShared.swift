@@ -59,6 +59,11 @@ final class PeerShared: Sendable {
         try pipeline.addHandler(handler)
     }
 
+    /// The TLS of a short call, which no renewal of certificates concerns.
+    func clientHandler() throws -> NIOSSLClientHandler {
+        try NIOSSLClientHandler(context: client.current, serverHostname: nil)
+    }
+
     /// Whether this node's certificate or the authorities that it believes were others when a connection was dialled.
     func isOutdated(_ dialledWith: NIOSSLContext?) -> Bool { dialledWith !== client.current }
 

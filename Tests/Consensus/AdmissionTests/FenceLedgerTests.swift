@@ -55,7 +55,7 @@ import Testing
         fence.certificates = [1, 2]
         fence.signature = [3]
         var founder = ledger([fence])
-        founder.add(FenceLedger.Predecessor(old, addresses: ["n1:7402", "q1:7402"]))
+        founder.add(FenceLedger.Predecessor(old, addresses: ["n1:7402", "q1:7402"], peers: ["n1:7401", "q1:7401"]))
         let bytes = founder.encoded()
         var member = FenceLedger()
         member.take(told: try FenceLedger(decoding: bytes), own: new) { _ in false }
@@ -63,6 +63,19 @@ import Testing
         for count in bytes.indices {
             #expect(throws: DecodingError.self) { try FenceLedger(decoding: Array(bytes[..<count])) }
         }
+    }
+
+    @Test func aPredecessorIsCalledOnlyWithAFenceInForce() {
+        var own = ledger([Fence(on: third, by: new, time: 1)])
+        own.add(FenceLedger.Predecessor(old, addresses: [], peers: ["n1:7401", "n4:7401"]))
+        #expect(own.calls(sparing: []) { _ in false } == [])
+        let fence = Fence(on: old, by: new, time: 1)
+        own.add(fence)
+        let call = FenceLedger.Call(fence: fence.encoded(), peer: Endpoint(host: "n1", port: 7_401))
+        #expect(own.calls(sparing: ["n4:7401"]) { _ in false } == [call])
+        #expect(own.calls(sparing: []) { _ in true } == [])
+        own.add(Fence(on: old, by: new, time: 1, isLifted: true))
+        #expect(own.calls(sparing: []) { _ in false } == [])
     }
 
     @Test func theLimitsHold() throws {

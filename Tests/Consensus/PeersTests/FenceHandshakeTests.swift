@@ -1,8 +1,8 @@
-import Admission
 import Core
 import TestSupport
 import Testing
 
+@testable import Admission
 @testable import Peers
 
 @Suite struct FenceHandshakeTests {
@@ -20,6 +20,23 @@ import Testing
             #expect(heard.shownAtMiss[0] > 0)
             #expect(heard.shown.first == fence)
             #expect(heard.messages.isEmpty)
+            #expect(called.network.openIncomingLanes == 0)
+        }
+    }
+
+    @Test func aNodeThatCallsNobodyIsBroughtTheFenceAgainAndAgain() async throws {
+        let called = try await Node(1, cluster: old)
+        let caller = try await Node(2)
+        let fence = [UInt8](repeating: 7, count: Fence.bytesMax)
+        let call = FenceLedger.Call(fence: fence, peer: Endpoint(host: "127.0.0.1", port: called.port))
+        try await with(caller, called) { _ in
+            try await until("two calls have ended") {
+                caller.network.show(call)
+                return called.refused(.wrongCluster) >= 2
+            }
+            #expect(called.recorder.heard.withLock { $0.shown.prefix(2) } == [fence, fence])
+            #expect(called.recorder.messages.isEmpty)
+            #expect(called.refused(.byPeer) == 0)
             #expect(called.network.openIncomingLanes == 0)
         }
     }

@@ -14,7 +14,7 @@ extension World {
         !node.fenceLedgers.isEmpty && !ledger(of: node).inForce(on: cluster).isEmpty
     }
 
-    /// A node of another cluster, or an administrator, shows a statement to a node that runs.
+    /// A node of another cluster, calling or called, or an administrator shows a statement to a node that runs.
     func show(_ fence: Fence, to node: SimulatedNode) {
         var ledger = self.ledger(of: node)
         ledger.take(shown: fence, own: cluster) { $0.signature == Self.genuineSignature }

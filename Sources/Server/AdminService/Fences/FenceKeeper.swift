@@ -2,6 +2,7 @@ import AdminWire
 import Admission
 import Catalogue
 import Core
+import Cryptography
 import Dispatch
 import Logging
 import NodeFiles
@@ -10,14 +11,16 @@ import Store
 import Synchronization
 import Transport
 
-/// Keeps a node's `FenceLedger`: checks what it is shown and told, saves it, tells the members, and closes the client
-/// port while the node is fenced.
+/// Keeps a node's `FenceLedger`: checks what it is shown and told, saves it, tells the members, calls fenced
+/// predecessors, and closes the client port while the node is fenced.
 ///
 /// Any thread may call it, and no method blocks. The ledger changes on `queue` alone. A fence holds from the moment at
 /// which it has been checked, also if the disk is full.
 package final class FenceKeeper: Sendable {
     /// How long a starting query node waits for members that neither answer nor refuse.
     private static let startMilliseconds: UInt64 = 3_000
+    /// How long it waits if a member is missing: long enough to be called by a successor, which does so each second.
+    private static let callMilliseconds: UInt64 = 1_500
 
     private struct State {
         var ledger: FenceLedger
@@ -25,9 +28,12 @@ package final class FenceKeeper: Sendable {
         var callers: ForeignCallers = ForeignCallers()
         /// The members that this process has dialled, whatever came of it.
         var tried: Set<NodeID> = []
+        /// Those of them that have answered as members.
+        var reached: Set<NodeID> = []
         /// The reason that was logged last, since a fence is shown again every second.
         var fault: FenceCheck.Fault?
         var tell: (@Sendable ([UInt8]) -> Void)?
+        var call: (@Sendable () -> Void)?
         var tasks: [Task<Void, Never>] = []
     }
 
@@ -84,15 +90,25 @@ package final class FenceKeeper: Sendable {
     // MARK: Starting and stopping
 
     /// To be called before the client port is opened. A query node first waits until it has dialled each of `others`,
-    /// so that it serves nobody if one of them shows a fence.
+    /// so that it serves nobody if one of them shows a fence. If one is missing, it also waits for a successor's call.
     ///
-    /// - Parameter tell: sends a message to every other member.
-    package func start(query: QueryServer?, others: [NodeID], tell: @escaping @Sendable ([UInt8]) -> Void) async {
-        state.withLock { $0.tell = tell }
+    /// - Parameters:
+    ///   - tell: sends a message to every other member.
+    ///   - call: begins the `calls`. It is run each second while the ledger has a fence.
+    package func start(
+        query: QueryServer?, others: [NodeID], tell: @escaping @Sendable ([UInt8]) -> Void,
+        call: @escaping @Sendable () -> Void
+    ) async {
+        state.withLock { state in
+            state.tell = tell
+            state.call = call
+        }
         if let successor { warn(of: successor) }
+        let called = MonotonicTime.now().adding(milliseconds: Self.callMilliseconds)
         let end = MonotonicTime.now().adding(milliseconds: Self.startMilliseconds)
         while query != nil, !isFenced, MonotonicTime.now() < end {
-            if state.withLock({ $0.tried.isSuperset(of: others) }) { break }
+            let isEarly = MonotonicTime.now() < called
+            if state.withLock({ (isEarly ? $0.reached : $0.tried).isSuperset(of: others) }) { break }
             try? await Task.sleep(for: .milliseconds(5))
         }
         let isClosed = isFenced
@@ -108,6 +124,7 @@ package final class FenceKeeper: Sendable {
     package func stop() async {
         let tasks = state.withLock { state in
             state.tell = nil
+            state.call = nil
             return state.tasks
         }
         for task in tasks { task.cancel() }
@@ -119,6 +136,7 @@ package final class FenceKeeper: Sendable {
         for await _ in wakes.stream {
             if !state.withLock({ $0.isSaved }) { queue.async { [self] in _ = save() } }
             if ledger.isRepeated(in: cluster) { tellMembers() }
+            if !ledger.fences.isEmpty, let call = state.withLock({ $0.call }) { call() }
             if isFenced {
                 if !isClosed { await query?.drain(because: .fence) }
                 isClosed = true
@@ -137,6 +155,14 @@ package final class FenceKeeper: Sendable {
     package func fence(for name: String, of other: ClusterID, isFenced: Bool) -> [UInt8]? {
         state.withLock { $0.callers.note(name, of: other, isFenced: isFenced, at: MonotonicTime.now()) }
         return ledger.inForce(on: other).first?.encoded()
+    }
+
+    /// The calls to the fenced predecessors, at other peer addresses than those of `members`.
+    package func calls(sparing members: [String]) -> [FenceLedger.Call] {
+        let now = WallClock.now()
+        return ledger.calls(sparing: members) { fence in
+            Certificate.all(pem: String(decoding: fence.certificates, as: UTF8.self)).contains { $0.notAfter <= now }
+        }
     }
 
     /// Takes what a node of another cluster has shown.
@@ -158,7 +184,14 @@ package final class FenceKeeper: Sendable {
     }
 
     /// Notes that a member was dialled. It counts only after the fence that was shown there has been checked.
-    package func noteAttempt(at node: NodeID) { queue.async { [self] in _ = state.withLock { $0.tried.insert(node) } } }
+    package func noteAttempt(at node: NodeID, isReached: Bool) {
+        queue.async { [self] in
+            state.withLock { state in
+                state.tried.insert(node)
+                if isReached { state.reached.insert(node) }
+            }
+        }
+    }
 
     /// The message that tells a member the ledger. A cluster that has never had a successor or a predecessor has none.
     package var message: [UInt8]? {

@@ -85,6 +85,13 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
         }
     }
 
+    /// Shows the fenced predecessors their fences, once.
+    func callPredecessors() {
+        guard let network = ends.withLock({ $0.network }) else { return }
+        let members = admission.withLock { $0.membership.members.map(\.peerAddress) }
+        for call in fences.calls(sparing: members) { network.show(call) }
+    }
+
     func membershipChanged(_ new: Membership, at index: LogIndex) {
         admission.withLock { $0.change(to: new, at: index) }
         dial()
@@ -147,10 +154,10 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
     func connected(_ node: NodeID) {
         pastRefusals.store(refusals, ordering: .relaxed)
         if let message = fences.message { _ = send(message, to: node, bulk: false) }
-        fences.noteAttempt(at: node)
+        fences.noteAttempt(at: node, isReached: true)
     }
 
-    func missed(_ node: NodeID) { fences.noteAttempt(at: node) }
+    func missed(_ node: NodeID) { fences.noteAttempt(at: node, isReached: false) }
     func disconnected(_ node: NodeID) { ends.withLock { $0.replica }?.disconnected(node) }
 
     var standing: PeerStanding {

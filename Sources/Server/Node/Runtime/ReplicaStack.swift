@@ -222,14 +222,16 @@ final class ReplicaStack: AdministeredStack {
         do throws(PeerError) { try await peers.start() } catch { throw .peers(error) }
         adapter.connect(network: peers, replica: replica, rewrites: rewrites, terms: terms)
         replica.start()
-        jumps.start(store: store, replica: replica)
+        jumps.start(store: store, replica: replica, logger: logger)
         archive?.start()
         indexBuilder.start()
         disclosureUpkeep.start()
         gaps.start()
         rewrites.start()
         let others = replica.membership.members.map(\.id).filter { $0 != place.node }
-        await fences.start(query: query, others: others) { [adapter] in adapter.sendToAll($0) }
+        await fences.start(
+            query: query, others: others, tell: { [adapter] in adapter.sendToAll($0) },
+            call: { [adapter] in adapter.callPredecessors() })
         if let query, let address = configuration.listen.client {
             guard let listen = Endpoint(address) else { throw .listen(service: "clients", address: address, reason: "not host:port") }
             await disclosureUpkeep.timekeeper.settle()

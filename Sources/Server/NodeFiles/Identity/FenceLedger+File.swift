@@ -29,7 +29,7 @@ extension FenceLedger {
         _ cluster: ClusterID, members: [Membership.Member], in directory: String
     ) throws(NodeError) {
         var ledger = (try? open(in: directory)) ?? FenceLedger()
-        ledger.add(Predecessor(cluster, addresses: members.map(\.adminAddress)))
+        ledger.add(Predecessor(cluster, addresses: members.map(\.adminAddress), peers: members.map(\.peerAddress)))
         do throws(FileError) { try ledger.save(in: directory) } catch { throw .file(error) }
     }
 

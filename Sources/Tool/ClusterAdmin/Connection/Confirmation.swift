@@ -18,10 +18,16 @@ package enum Confirmation {
         guard isPossible else {
             throw .usage("\(act) needs a confirmation, and there is no terminal to ask on", remedy: remedy)
         }
+        guard agrees(question) else { throw CommandError(8009, refusal) }
+    }
+
+    /// Whether a person at the terminal says yes; false without a terminal.
+    static func agrees(_ question: Message) -> Bool {
+        guard isPossible else { return false }
         StandardStreams.prompt("\(question)? [y/N]")
         let answer = readLine() ?? ""
         CommandClock.restart()
-        guard Localization.current.isYes(answer) else { throw CommandError(8009, refusal) }
+        return Localization.current.isYes(answer)
     }
 
     /// Returns if a person at the terminal types the number of records that are about to change.

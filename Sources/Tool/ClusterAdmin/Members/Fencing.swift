@@ -12,30 +12,48 @@ package struct Fencing {
 
     package init(_ administration: Administration) { self.administration = administration }
 
-    /// Fences the clusters whose data this one began with, unless this one is a trial beside them. To be called when a
-    /// node has joined; only the first query node has an effect. Says what it does. A failure is a warning, since the
-    /// node is a member by then.
+    /// Fences the clusters whose data this one began with, unless this one may be a trial. To be called when a node has
+    /// joined; only the first query node has an effect, and a later node that takes an old member's address. Says what
+    /// it does. A failure is a warning, since the node is a member by then.
     package func fencePredecessors(afterAdding node: IdentifiedNode) async {
-        guard node.role == "query", let members = try? await administration.call(.memberList),
-            !members.contains(where: { $0.servesClients && $0.name != node.name }),
-            let status = try? await ClusterStatus.take(administration)
-        else { return }
+        guard let members = try? await administration.call(.memberList) else { return }
+        if members.contains(where: { $0.servesClients && $0.name != node.name }) {
+            let unfenced = (try? await administration.call(.nodeStatus))?.replica?.fences?.predecessors ?? []
+            guard unfenced.contains(where: { $0.admin.contains(node.admin) }) else { return }
+        } else if node.role != "query" {
+            return
+        }
+        guard let status = try? await ClusterStatus.take(administration) else { return }
         for predecessor in status.unfencedPredecessors {
             let id = predecessor.clusterID
             guard let cluster = ClusterID(id) else { continue }
-            if await hasLeader(predecessor) {
-                StandardStreams.note("the old cluster \(id) still runs, so this one is a trial and stops nothing")
-                StandardStreams.note("if it is no trial, stop the old nodes, and run kho cluster fence \(id)")
-                continue
+            if await replaces(predecessor, at: members.map(\.admin)) {
+                do throws(CommandError) {
+                    _ = try await fence(cluster, by: status)
+                    StandardStreams.note("the old cluster \(id) is fenced: its nodes stop serving when reached")
+                    continue
+                } catch { StandardStreams.warn("the old cluster \(id) is not fenced: \(error.message)") }
             }
-            do throws(CommandError) {
-                _ = try await fence(cluster, by: status)
-                StandardStreams.note("the old cluster \(id) is fenced: its nodes stop serving when they call this one")
-            } catch {
-                StandardStreams.warn("the old cluster \(id) is not fenced: \(error.message)")
-                StandardStreams.note("if it is no trial, stop the old nodes, and run kho cluster fence \(id)")
-            }
+            StandardStreams.note("if it is no trial, stop the old nodes, and run kho cluster fence \(id)")
         }
+    }
+
+    /// Whether a cluster with these administration addresses is no trial. Says why if it may be one.
+    ///
+    /// An old cluster that does not answer may be lost, or only out of a trial's reach. But a trial leaves it its
+    /// machines. Where the addresses do not tell, only a person can.
+    private func replaces(_ predecessor: FenceStatus.Predecessor, at addresses: [String]) async -> Bool {
+        let id = predecessor.clusterID
+        if await hasLeader(predecessor) {
+            StandardStreams.note("the old cluster \(id) still runs, so this one is a trial and stops nothing")
+            return false
+        }
+        if addresses.contains(where: { predecessor.admin.contains($0) }) { return true }
+        if Confirmation.agrees("is the old cluster \(id) lost, so that its nodes must never serve again") {
+            return true
+        }
+        StandardStreams.note("this cluster has no address of the old cluster \(id), so it is a trial and stops nothing")
+        return false
     }
 
     private func hasLeader(_ predecessor: FenceStatus.Predecessor) async -> Bool {
@@ -44,8 +62,8 @@ package struct Fencing {
         return answers.compactMap { try? $0.get() }.contains { $0.clusterID == predecessor.clusterID && $0.hasLeader }
     }
 
-    /// Has the members of `status` show a fence to every node of `cluster` that calls. Returns the names of the voters
-    /// that have it; they tell the others.
+    /// Has the members of `status` show a fence to the nodes of `cluster`. Returns the names of the voters that have
+    /// it; they tell the others.
     package func fence(_ cluster: ClusterID, by status: ClusterStatus) async throws(CommandError) -> [String] {
         let own = try Self.id(status.clusterID)
         guard cluster != own else {

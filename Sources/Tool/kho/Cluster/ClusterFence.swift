@@ -10,9 +10,8 @@ extension ClusterCommand {
         static let configuration = CommandConfiguration(
             commandName: "fence", abstract: "Stop an old cluster that this one has replaced.",
             discussion: """
-                Each node of the old cluster that calls this one stops serving, tells its peers, and keeps its data. \
-                Adding the first query node to a new cluster does the same, so you need this command only if kho \
-                cluster health names it.
+                The members of this cluster call the old nodes, which stop serving and keep their data. Adding the \
+                first query node to a new cluster does the same, so you need this command only if kho names it.
 
                 The old cluster must know you as an administrator.
                 """)

@@ -21,8 +21,8 @@ struct MemberCommand: ParsableCommand {
 
                 Repeating the command changes nothing. It also re-adds a member without a vote that has lost its data directory.
 
-                The first query node of a restored or recovered cluster fences the old cluster, whose nodes then stop serving when they call the new one. \
-                A trial beside an old cluster that still runs fences nothing.
+                The first query node of a restored or recovered cluster fences the old cluster, whose nodes then stop serving. \
+                A trial beside an old cluster that still runs fences nothing. If no member has an old address, the command asks first.
                 """)
         @Option(help: ArgumentHelp("Administration address of the node, HOST[:7402].", valueName: "host"))
         var learner: String
