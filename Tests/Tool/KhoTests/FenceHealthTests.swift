@@ -13,8 +13,11 @@ import Testing
 
     @Test func aPredecessorFailsHealthOnlyWhileItCallsUnfenced() {
         var status = FenceStatus()
-        status.predecessors = [.init("7c", admin: ["n1:7402"])]
+        status.predecessors = [.init("7c", admin: ["127.0.0.1:7402"])]
         #expect(look([status, status]).fence == nil)
+        status.predecessors = [.init("7c", admin: ["n1:7402"])]
+        #expect(look([status, status]).fence?.holds == true)
+        #expect(look([status, status]).fence?.warns == true)
         #expect(look([status, status]).unfencedPredecessors.count == 1)
         status.callers = [.init("n1", of: "7c"), .init("q1", of: "7c")]
         let called = look([FenceStatus(), status, status])

@@ -54,7 +54,14 @@ package struct ClusterSightings: Equatable, Sendable {
 
     /// Why no record may be read from this cluster: another may have replaced it, and revoked rights since.
     func objection(toReading cluster: String?) -> CommandError? {
-        cluster == known?.id && clusters.allSatisfy { $0 == cluster || isFormer($0) } ? nil : objection
+        if cluster == known?.id, clusters.allSatisfy({ $0 == cluster || isFormer($0) }) { return nil }
+        var refusal = objection
+        // A consumer cannot stop the old nodes.
+        if let context, let id = known?.id, id == cluster {
+            let hint: Message = "if \(id) was replaced, name its successor: kho context add \(context) --cluster-id ID"
+            refusal?.details.append(hint)
+        }
+        return refusal
     }
 
     /// The addresses in their order, without those at which another cluster than this one has answered.

@@ -38,7 +38,7 @@ package final class ContextWatch: Sendable {
         StandardStreams.note("context \(memory.context) now uses cluster \(id), which answers in place of \(old)")
     }
 
-    /// Refuses a change if the answers speak against it. A read is only warned.
+    /// Refuses a change if the answers speak against it. Anything else is only warned.
     package static func admit(_ sightings: ClusterSightings, isChange: Bool) throws(CommandError) {
         guard var objection = sightings.objection else { return }
         if isChange {

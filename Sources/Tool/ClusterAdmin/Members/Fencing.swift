@@ -13,17 +13,13 @@ package struct Fencing {
     package init(_ administration: Administration) { self.administration = administration }
 
     /// Fences the clusters whose data this one began with, unless this one may be a trial. To be called when a node has
-    /// joined; only the first query node has an effect, and a later node that takes an old member's address. Says what
-    /// it does. A failure is a warning, since the node is a member by then.
+    /// joined; only the first query node has an effect. Says what it does. A failure is a warning, since the node is a
+    /// member by then.
     package func fencePredecessors(afterAdding node: IdentifiedNode) async {
-        guard let members = try? await administration.call(.memberList) else { return }
-        if members.contains(where: { $0.servesClients && $0.name != node.name }) {
-            let unfenced = (try? await administration.call(.nodeStatus))?.replica?.fences?.predecessors ?? []
-            guard unfenced.contains(where: { $0.admin.contains(node.admin) }) else { return }
-        } else if node.role != "query" {
-            return
-        }
-        guard let status = try? await ClusterStatus.take(administration) else { return }
+        guard node.role == "query", let members = try? await administration.call(.memberList),
+            !members.contains(where: { $0.servesClients && $0.name != node.name }),
+            let status = try? await ClusterStatus.take(administration)
+        else { return }
         for predecessor in status.unfencedPredecessors {
             let id = predecessor.clusterID
             guard let cluster = ClusterID(id) else { continue }

@@ -1,4 +1,5 @@
 import AdminWire
+import Core
 
 /// What the members say of fences.
 extension ClusterStatus {
@@ -19,7 +20,7 @@ extension ClusterStatus {
 
     var unfencedPredecessors: [FenceStatus.Predecessor] { listed { $0.predecessors } }
 
-    /// Fails if this cluster is fenced, or another that is not fenced calls it. Nil otherwise.
+    /// Fails if this cluster is fenced, or another that is not fenced calls it. Warns of an unfenced predecessor.
     var fence: Check? {
         if let successor = successorsOfFences.first {
             let finding =
@@ -28,9 +29,20 @@ extension ClusterStatus {
             return Check(name: "fence", holds: false, finding: finding)
         }
         let callers = listed { $0.callers }
-        guard let id = callers.first?.clusterID else { return nil }
+        guard let id = callers.first?.clusterID else { return unfencedSite }
         let names = callers.filter { $0.clusterID == id }.map(\.name).joined(separator: ", ")
         let finding = "cluster \(id) is not fenced and may serve clients: run kho cluster fence \(id) or stop \(names)"
         return Check(name: "fence", holds: false, finding: finding)
+    }
+
+    /// A predecessor on loopback, as that of a `kho start`, is no site that clients could still reach.
+    private var unfencedSite: Check? {
+        let loopback = ["127.0.0.1", "::1", "localhost"]
+        let site = unfencedPredecessors.first { predecessor in
+            predecessor.admin.compactMap { Endpoint($0) }.contains { !loopback.contains($0.host) }
+        }
+        guard let id = site?.clusterID else { return nil }
+        let finding = "cluster \(id) is not fenced: unless this one is a trial, run kho cluster fence \(id)"
+        return Check(name: "fence", holds: true, warns: true, finding: finding)
     }
 }

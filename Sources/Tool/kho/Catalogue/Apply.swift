@@ -71,9 +71,11 @@ struct ApplyOptions: ParsableArguments {
     /// checks of a repository, and where the nodes can apply files but not compare them.
     private func preview(_ changes: [ObjectChange], _ cluster: ClusterOptions, _ output: OutputOptions) async throws {
         let settings = try cluster.settings()
+        let administration: Administration
         let outcome: ChangeOutcome
         do throws(CommandError) {
-            outcome = try await ChangeRun(try cluster.administration()).preview(changes)
+            administration = try cluster.administration()
+            outcome = try await ChangeRun(administration).preview(changes)
         } catch {
             let isOlder = error.number == ErrorCode.unsupported.rawValue
             guard isOlder || settings.adminEndpoints == nil && settings.endpoints == nil else { throw error }
@@ -83,7 +85,7 @@ struct ApplyOptions: ParsableArguments {
         }
         output.print(outcome, isDryRun: true)
         outcome.tellWidened(by: changes)
-        await ExampleSharing.warnOfAgreement(keptBy: changes, try cluster.administration())
+        await ExampleSharing.warnOfAgreement(keptBy: changes, administration)
     }
 
     private static func unapplied(_ changes: [ObjectChange]) -> Report {
