@@ -19,7 +19,7 @@ package struct ConfigurationError: Error, Equatable, Sendable, CustomStringConve
 }
 
 /// A file in the part of TOML 1.0 that Kho's configurations use: comments, `[table]` headers, dotted and quoted keys, basic
-/// and literal strings of one line, whole numbers, booleans, arrays over several lines. No inline tables, arrays of
+/// and literal strings of one line, whole numbers, booleans, arrays over several lines, inline tables. No arrays of
 /// tables, floats or dates: they are errors that say so.
 package struct TOMLFile: Equatable, Sendable {
     package indirect enum Value: Equatable, Sendable {
@@ -50,7 +50,7 @@ package struct TOMLFile: Equatable, Sendable {
     package let name: String
     /// In the order of the file. No key is there twice.
     package let entries: [Entry]
-    /// The headers of tables, those included that nothing stands under, in the order of the file. None is there twice.
+    /// The headers and inline tables, also the empty ones, in the order of the file. None is there twice.
     package let tables: [Table]
 
     package struct Table: Equatable, Sendable {
@@ -69,13 +69,17 @@ package struct TOMLFile: Equatable, Sendable {
     }
 }
 
-/// Takes a file apart, byte by byte. Recursion only in arrays, whose depth is bounded.
+/// Takes a file apart, byte by byte. Recursion only in arrays and inline tables, whose depth is bounded.
 private struct TOMLParser {
     private let bytes: [UInt8]
     private let file: String
     private var position = 0
     private var line = 1
-    private static let arrayDepth = 4
+    private var entries: [TOMLFile.Entry] = []
+    /// The line of each entry, by its key.
+    private var lines: [String: Int] = [:]
+    private var headers: [TOMLFile.Table] = []
+    private static let depthMax: Int = 4
 
     init(text: String, file: String) {
         bytes = Array(text.utf8)
@@ -83,9 +87,6 @@ private struct TOMLParser {
     }
 
     mutating func parse() throws(ConfigurationError) -> ([TOMLFile.Entry], [TOMLFile.Table]) {
-        var entries: [TOMLFile.Entry] = []
-        var lines: [String: Int] = [:]
-        var headers: [TOMLFile.Table] = []
         var table: [String] = []
         // Notepad writes a byte order mark.
         if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }
@@ -93,30 +94,59 @@ private struct TOMLParser {
         while true {
             skipBlanksAndLines()
             guard let byte = current else { return (entries, headers) }
-            let start = line
             if byte == UInt8(ascii: "[") {
                 position += 1
                 guard current != UInt8(ascii: "[") else { throw error("arrays of tables are not used here") }
                 table = try key()
                 guard current == UInt8(ascii: "]") else { throw error("expected ] after the table's name") }
                 position += 1
-                let name = table.joined(separator: ".")
-                if let first = headers.first(where: { $0.name == name }) {
-                    throw error("table [\(name)] was begun in line \(first.line) already", at: start)
-                }
-                headers.append(TOMLFile.Table(name: name, line: start))
+                try begin(table)
             } else {
-                let name = (table + (try key())).joined(separator: ".")
-                guard current == UInt8(ascii: "=") else { throw error("expected = after the key \(name)") }
-                position += 1
-                skipBlanks()
-                let value = try value(depth: 0)
-                if let first = lines[name] { throw error("\(name) was given in line \(first) already", at: start) }
-                lines[name] = start
-                entries.append(TOMLFile.Entry(key: name, value: value, line: start))
+                try pair(in: table, depth: 0)
             }
             try endOfLine()
         }
+    }
+
+    private mutating func begin(_ table: [String]) throws(ConfigurationError) {
+        let name = table.joined(separator: ".")
+        if let first = headers.first(where: { $0.name == name }) {
+            throw error("table [\(name)] was begun in line \(first.line) already")
+        }
+        headers.append(TOMLFile.Table(name: name, line: line))
+    }
+
+    /// Takes `key = value`. An inline table gives what a header and its keys would.
+    private mutating func pair(in table: [String], depth: Int) throws(ConfigurationError) {
+        let start = line
+        let parts = table + (try key())
+        let name = parts.joined(separator: ".")
+        guard current == UInt8(ascii: "=") else { throw error("expected = after the key \(name)") }
+        position += 1
+        skipBlanks()
+        if current == UInt8(ascii: "{") { return try inlineTable(parts, depth: depth) }
+        let value = try value(depth: 0)
+        if let first = lines[name] { throw error("\(name) was given in line \(first) already", at: start) }
+        lines[name] = start
+        entries.append(TOMLFile.Entry(key: name, value: value, line: start))
+    }
+
+    /// As in TOML 1.1, it may have several lines and a last comma.
+    private mutating func inlineTable(_ table: [String], depth: Int) throws(ConfigurationError) {
+        guard depth < Self.depthMax else { throw error("inline tables are nested too deeply") }
+        let start = line
+        try begin(table)
+        position += 1
+        skipBlanksAndLines()
+        while current != UInt8(ascii: "}") {
+            try pair(in: table, depth: depth + 1)
+            skipBlanksAndLines()
+            if current == UInt8(ascii: "}") { break }
+            guard current == UInt8(ascii: ",") else { throw error("expected , or } in the table", at: start) }
+            position += 1
+            skipBlanksAndLines()
+        }
+        position += 1
     }
 
     // MARK: Parts
@@ -189,7 +219,7 @@ private struct TOMLParser {
         switch current {
         case UInt8(ascii: "\"")?, UInt8(ascii: "'")?: return .string(try string())
         case UInt8(ascii: "[")?: return .array(try array(depth: depth))
-        case UInt8(ascii: "{")?: throw error("inline tables are not used here; write a [table]")
+        case UInt8(ascii: "{")?: throw error("arrays of tables are not used here")
         default: break
         }
         let start = position
@@ -209,7 +239,7 @@ private struct TOMLParser {
     }
 
     private mutating func array(depth: Int) throws(ConfigurationError) -> [TOMLFile.Value] {
-        guard depth < Self.arrayDepth else { throw error("arrays are nested too deeply") }
+        guard depth < Self.depthMax else { throw error("arrays are nested too deeply") }
         let start = line
         position += 1
         var values: [TOMLFile.Value] = []

@@ -38,6 +38,14 @@ import Testing
         #expect(try values("a = 1\r\n[t]\r\nb = [\r\n1,\r\n2]\r\n") == ["a": .integer(1), "t.b": .array([.integer(1), .integer(2)])])
     }
 
+    @Test func anInlineTableIsATable() throws {
+        let text = "[t]\na = {b = 1, c.d = 'x', e={f = [2]}}\ng = { # more\r\n  h = true,\r\n}\ni = {}\nj = 3\n"
+        #expect(try values(text) == values("[t]\na.b = 1\na.c.d = 'x'\na.e.f = [2]\ng.h = true\nj = 3\n"))
+        let file = try TOMLFile(parsing: text, name: "f")
+        #expect(file.tables.map(\.name) == ["t", "t.a", "t.a.e", "t.g", "t.i"])
+        #expect(file.entries.map(\.line) == [2, 2, 2, 4, 7])
+    }
+
     @Test func entriesKnowTheirLine() throws {
         let file = try TOMLFile(parsing: "\n\na = [\n1,\n2\n]\nb = 2\n", name: "f")
         #expect(file["a"]?.line == 3)
@@ -48,7 +56,12 @@ import Testing
     @Test(arguments: [
         ("a = 1\na = 2\n", "f.toml:2: a was given in line 1 already"), ("[t]\n[t]\n", "f.toml:2: table [t] was begun in line 1 already"),
         ("a.b = 1\n[a]\nb = 2\n", "f.toml:3: a.b was given in line 1 already"), ("[[t]]\n", "f.toml:1: arrays of tables are not used here"),
-        ("a = {b = 1}\n", "f.toml:1: inline tables are not used here; write a [table]"), ("\na 1\n", "f.toml:2: expected = after the key a"),
+        ("a = [{b = 1}]\n", "f.toml:1: arrays of tables are not used here"), ("\na 1\n", "f.toml:2: expected = after the key a"),
+        ("a = {b = 1\nc = 2\n", "f.toml:1: expected , or } in the table"), ("a = {b = 1", "f.toml:1: expected , or } in the table"),
+        ("a = {b = 1, b = 2}\n", "f.toml:1: a.b was given in line 1 already"),
+        ("a = {}\n[a]\n", "f.toml:2: table [a] was begun in line 1 already"),
+        ("a = {", "f.toml:1: expected a key, as name = value, or a table, as [name]"),
+        ("a={a={a={a={a={}}}}}", "f.toml:1: inline tables are nested too deeply"),
         ("a =\n", "f.toml:1: expected a value"), ("a = 1 2\n", "f.toml:1: expected the end of the line"),
         ("a = yes\n", "f.toml:1: yes is not a value: text needs \"quotation marks\", a number has digits only"),
         ("a = 1.5\n", "f.toml:1: 1.5 is not a value: text needs \"quotation marks\", a number has digits only"),
