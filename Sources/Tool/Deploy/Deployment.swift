@@ -20,10 +20,11 @@ package struct Deployment {
     ///   - finishesUpgrade: raises the cluster's level at the end.
     package func run(isDryRun: Bool, yes: Bool, removals: [String], finishesUpgrade: Bool) async throws {
         try await Session.telling {
-            let session = try await Session(ClusterFile.load(path), for: .deploy)
+            let session = try await Session(ClusterFile.load(path), for: .deploy, isDryRun: isDryRun)
             let hasActed = try await session.converge(.init(isDryRun: isDryRun, yes: yes, removals: removals))
             if !isDryRun { try session.writeHandouts() }
             let canRise = session.found.status?.canRise == true
+            if finishesUpgrade, isDryRun, canRise { throw CommandError.checkFailed("the upgrade is not finished") }
             guard finishesUpgrade, !isDryRun else {
                 StandardStreams.say(hasActed ? "the machines are as the file says" : "nothing to do")
                 if canRise {

@@ -40,7 +40,7 @@ package struct Restoration {
             let voters = file.voters.map(\.name)
             file.active = site ?? file.active
             try checkArguments(file)
-            let session = try await Session(file, for: .restore(force: force))
+            let session = try await Session(file, for: .restore(force: force), isDryRun: isDryRun)
             var consent = Session.Consent(isDryRun: isDryRun, yes: confirmation != nil)
             if target == nil, isRestored(session) {
                 StandardStreams.note("the cluster has been restored already")
@@ -115,7 +115,10 @@ package struct Restoration {
         let first = file.voters[0].name
         let survivors = session.found.own.filter { !$0.node.isQuery }.map(\.name)
         let preparation = Plan(preparing: [first] + survivors, in: try session.situation())
-        if !preparation.steps.isEmpty {
+        let canRead = session.found.machines.contains {
+            $0.name == first && $0.report.has("file", MachineReport.transport)
+        }
+        if !preparation.steps.isEmpty, !(isDryRun && canRead) {
             try session.approve(preparation, consent)
             try await session.run(preparation.steps)
             try await session.inspect()
@@ -143,15 +146,7 @@ package struct Restoration {
         if source?.node != nil {
             StandardStreams.note("when the cluster is healthy, delete /var/lib/kho/data/lost on \(founder)")
         }
-        let earlier = (session.found.formerClusters + [session.found.clusterID].compactMap(\.self)).unique
         try await session.inspect()
-        // A restoration carries no fences over, and a site that burnt before may still come back.
-        let known = session.found.formerClusters
-        let forgotten = earlier.filter { !known.contains($0) }
-        if !forgotten.isEmpty {
-            try await session.run(forgotten.map(Step.fence))
-            try await session.inspect()
-        }
         return true
     }
 
@@ -160,7 +155,8 @@ package struct Restoration {
         var words = ["restore"] + (moment.map { ["--at", $0] } ?? [])
         if source?.node != nil {
             words = [
-                "recover", session.preflight.hasStore ? session.file.store.target : "", "--cluster", session.file.name,
+                "recover", session.preflight.readers.contains(name) ? session.file.store.target : "", "--cluster",
+                session.file.name,
             ]
         } else if let id = clusterID ?? source?.cluster {
             words += ["--cluster-id", id]
@@ -168,11 +164,12 @@ package struct Restoration {
         words += ignored.flatMap { ["--ignore-erasures-of", $0] } + (force ? ["--force"] : [])
         let machines = session.found.machines
         let stopped = machines.filter { $0.identity != nil || $0.name == name }
+        let founder = machines.filter { $0.name == name }
+        let earlier = (session.found.formerClusters + machines.compactMap(\.cluster)).unique
         do {
+            try session.connections.expect(on: founder) { Bundle(["replace"] + earlier, for: $0.name) }
             try session.connections.expect(on: stopped) { Bundle(["stop"], for: $0.name) }
-            try session.connections.expect(on: machines.filter { $0.name == name }, sharing: .errors) {
-                Bundle(words, for: $0.name)
-            }
+            try session.connections.expect(on: founder, sharing: .errors) { Bundle(words, for: $0.name) }
         } catch {
             _ = try? session.connections.run(on: machines.filter(\.runs)) {
                 Bundle(["start_unit", "khod", "start"], for: $0.name)
@@ -190,7 +187,7 @@ package struct Restoration {
             try position(of: $0, in: session)
         }
         var sources = positions.filter { session.file[$0.node ?? ""]?.isQuery == false }
-        if session.preflight.hasStore, session.preflight.hasArchive {
+        if session.preflight.readers.contains(name), session.preflight.hasArchive {
             let words = ["list"] + (clusterID.map { ["--cluster-id", $0] } ?? [])
             let reader = try session.connections.run(on: found.machines.filter { $0.name == name }) {
                 Bundle(words, for: $0.name)
@@ -226,7 +223,8 @@ package struct Restoration {
         return newest
     }
 
-    /// Nil, after a warning, if a storage node's data cannot be read.
+    /// Nil, after a warning, if a storage node's data cannot be read. That may be the newest, so it throws if nobody
+    /// is to be asked.
     private func position(of machine: Machine, in session: Session) throws -> RestoreSource? {
         let cluster = machine.cluster ?? ""
         if let answer = (try? session.found.status?.member(machine.name))?.answer, answer.isSound,
@@ -242,6 +240,11 @@ package struct Restoration {
             let time = TimestampText.parse(report["lastTime"]?.string ?? "")
         {
             return RestoreSource(node: machine.name, cluster: cluster, index: index, time: time)
+        }
+        guard confirmation == nil || force else {
+            throw CommandError(
+                8005, "the data of \(machine.name) cannot be read", details: program.lastErrors,
+                remedy: "correct this, or go on with --force")
         }
         StandardStreams.warn("the data of \(machine.name) cannot be read")
         for line in program.lastErrors.suffix(3) { StandardStreams.tell("  \(line)") }

@@ -20,7 +20,7 @@ import Testing
     }
 
     @Test func aFolderThatIsNotThereIsNoStore() throws {
-        let program = try Connections.runHere(Bundle(["reach", "/nonexistent"], for: "n1"))
+        let program = try Connections.runHere(Bundle(["reach", "/nonexistent", ""], for: "n1"))
         #expect(program.status == 0)
         #expect(MachineReport(program.output).has("store", "failed"))
     }

@@ -55,7 +55,16 @@ import Testing
         #expect(Array(changed.utf8) == Array(saved.replacing(#"= "main""#, with: #"= "second""#).utf8))
     }
 
+    @Test func inlineTablesAreRead() throws {
+        let nodes = #"storage = {n1 = "10.1.0.11", n2 = "10.1.0.12", n3 = "10.1.0.13"}"#
+        let text = Self.text.replacing(/(storage\.n[123] .*\n)+/, with: nodes + "\n")
+            .replacing("archive.keep_days = 60", with: "archive = {keep_days = 60}\ndisclosures = {keep_days = 500}")
+        #expect(try file(text).nodes == file().nodes)
+        #expect(try file(text).settings.common.archive?.keepDays == 60)
+    }
+
     @Test(arguments: [
+        ("limits.connections = 500", "limits = {conections = 1, connections = 500}", 16, "limits.conections"),
         ("10.1.0.12", "10.1.0.11", 7, "has this name or address"), ("10.1.0.12", "10.1.0.300", 7, "an IP address"),
         ("10.1.0.12", "-oProxyCommand=x", 7, "an IP address"), ("10.1.0.12", "10.1.0.12:22", 7, "without a port"),
         ("storage.n2", "storage.N2", 7, "cannot name a node"), ("storage.n2", "storage.ca", 7, "cannot name a node"),
@@ -109,6 +118,8 @@ import Testing
     @Test(arguments: [
         ("", "", 0), ("/kho/data", "/kho/other", 3), ("0.11:7401", "0.12:7401", 1), (#""n1""#, #""n2""#, 1),
         ("[tls]", "[disclosures]\nkeep_days = 3650\n[tls]", 1), ("/var/lib/kho/keys/", "", 1),
+        ("[tls]", "[backup]\nkey = 'backup.key'\n[tls]", 1), ("[tls]", "[backup]\nkey = 'credential:k'\n[tls]", 1),
+        ("[tls]", "[backup]\nkey = '/var/lib/kho/keys/backup.key'\n[tls]", 0),
     ])
     func aConfigurationIsReplacedOnlyIfTheNodeLosesNothing(_ old: String, _ new: String, _ count: Int) throws {
         let text = old.isEmpty ? Self.byHand : Self.byHand.replacing(old, with: new)

@@ -40,12 +40,14 @@ struct NodeSettings {
         let given = try entries(of: Self.tables[0], besides: Self.ownOfNode)
         node = given.map(\.line)
         http = try entries(of: Self.tables[1], besides: Self.ownOfGateway).map(\.line)
-        // Each setting keeps the number of its line, for the errors.
-        var lines = [String](repeating: "", count: given.last?.number ?? 0)
-        for (line, number) in given { lines[number - 1] = "\(line.key) = \(line.value.text)" }
         let sample = ClusterFile.Node(name: "q", site: "", host: "127.0.0.1", isQuery: true)
-        lines += Self.own(of: sample, archives: true, besides: node).map { "\($0.key) = \($0.value.text)" }
-        common = try NodeConfiguration(TOMLFile(parsing: lines.joined(separator: "\n"), name: file.name))
+        let text = (node + Self.own(of: sample, archives: true, besides: node)).map { "\($0.key) = \($0.value.text)\n" }
+        do {
+            common = try NodeConfiguration(TOMLFile(parsing: text.joined(), name: file.name))
+        } catch {
+            let line = given.indices.contains(error.line - 1) ? given[error.line - 1].number : 0
+            throw ConfigurationError(file: file.name, line: line, message: error.message)
+        }
     }
 
     private static func has(_ keys: [String], _ key: String) -> Bool {
@@ -137,9 +139,11 @@ struct NodeSettings {
     }
 
     private static func places(in file: TOMLFile, _ isNode: Bool) throws -> [(key: String, value: String?)] {
-        func absolute(_ path: String?) -> String? { path.map { $0.hasPrefix("/") ? $0 : "/etc/kho/" + $0 } }
+        func absolute(_ path: String?) -> String? {
+            path.map { $0.hasPrefix("/") || $0.hasPrefix("credential:") ? $0 : "/etc/kho/" + $0 }
+        }
         let reader = ConfigurationReader(file: file)
-        let files: [(key: String, value: String?)] = try ["tls.certificate", "tls.key", "tls.ca"].map {
+        let files: [(key: String, value: String?)] = try ["tls.certificate", "tls.key", "tls.ca", "backup.key"].map {
             ($0, absolute(try reader.optionalString($0)))
         }
         guard isNode else { return files }

@@ -53,13 +53,15 @@ struct Packages {
         all.first { $0.name == name && $0.architecture == architecture ?? $0.architecture }
     }
 
+    /// Whether this release is older, by its three numbers and that of its build.
+    func precedes(_ other: String) -> Bool {
+        func numbers(_ version: String) -> [Int] { version.split { !$0.isNumber }.prefix(4).compactMap { Int($0) } }
+        return numbers(version).lexicographicallyPrecedes(numbers(other))
+    }
+
     /// Whether this release can run a cluster of the level.
     func knows(level: Int64) -> Bool {
-        func numbers(_ version: String) -> [Int] {
-            version.split { !$0.isNumber }.prefix(3).compactMap { Int($0) }
-        }
         // A level that this program does not know is newer than it.
-        let first = Level(rawValue: UInt16(clamping: level)).release ?? Version.current
-        return !numbers(version).lexicographicallyPrecedes(numbers(first))
+        !precedes(Level(rawValue: UInt16(clamping: level)).release ?? Version.current)
     }
 }

@@ -22,7 +22,18 @@ struct Machine {
 
     /// The clusters of which it knows that they were replaced.
     var formerClusters: [String] {
-        (fences.predecessors.map(\.cluster) + fences.fences.filter { !$0.isLifted }.map(\.cluster)).map(\.description)
+        // A recovery that was interrupted has noted the node's own cluster.
+        let predecessors = fences.predecessors.map(\.cluster.description).filter { $0 != cluster }
+        return predecessors + fences.fences.filter { !$0.isLifted }.map(\.cluster.description) + forgotten
+    }
+
+    /// The clusters that `kho restore` has replaced here, and that the ledger lacks. A new cluster knows only the
+    /// cluster of its data, and a site that burnt before may still come back.
+    var forgotten: [String] {
+        let noted = (report.text(MachineReport.replaced) ?? "").split(separator: "\n").map(String.init)
+        guard let cluster, !noted.contains(cluster) else { return [] }
+        let known = (fences.predecessors.map(\.cluster) + fences.fences.map(\.cluster)).map(\.description)
+        return noted.filter { !known.contains($0) }
     }
 
     var isFenced: Bool { identity?.place.map { !fences.inForce(on: $0.cluster).isEmpty } ?? false }

@@ -12,6 +12,8 @@ struct MachineReport {
     static let credentials: String = "/etc/kho/rclone.conf"
     static let authorities: String = "/etc/kho/ca.crt"
     static let backupKey: String = "/var/lib/kho/keys/backup.key"
+    /// The ids of the clusters that were known when `kho restore` began a new one here.
+    static let replaced: String = "/var/lib/kho/replaced"
     private static let data: String = "/var/lib/kho/data/"
     /// An interrupted recovery leaves the identity under the second name.
     private static let dataFiles: [String] = ["identity", "identity.lost", "fences"]
@@ -24,7 +26,7 @@ struct MachineReport {
 
     /// The action that makes the report.
     static func look(at node: ClusterFile.Node) -> Bundle {
-        let files = [configuration, gatewayConfiguration, transport, authorities]
+        let files = [configuration, gatewayConfiguration, transport, authorities, replaced]
         let certificates = [node.name, NodeSettings.gateway].map(certificatePath)
         return Bundle(["look", node.host] + files + certificates + dataFiles.map { data + $0 }, for: node.name)
     }

@@ -60,10 +60,13 @@ enum MachineScript {
             echo "time $(date +%s%3N)"
         }
 
-        # reach STORE HOST:PORT...: tries the ports, and lists the store if it can.
+        # reach STORE PROBE HOST:PORT...: tries the ports, and lists the store if it can. Unless PROBE is empty, a
+        # bucket gets an empty file of this name.
         reach() {
             local address host said
-            for address in "${@:2}"; do
+            local far=(rclone --config "$bundle/file-0" --retries 1 --low-level-retries 2 --contimeout 10s
+                --timeout 30s)
+            for address in "${@:3}"; do
                 host=${address%:*}
                 # shellcheck disable=SC2016 # the inner shell expands these
                 if said=$(timeout 3 bash -c 'exec 3<>"/dev/tcp/$0/$1"' "${host//[][]/}" "${address##*:}" 2>&1); then
@@ -77,11 +80,13 @@ enum MachineScript {
                 if [ -d "$1" ] && [ "$(findmnt -n -o TARGET -T "$1" | tail -n 1)" != / ]; then said=$(ls -p "$1"); else
                     echo "store failed" && return
                 fi
+                [[ $(findmnt -n -o OPTIONS -T "$1" | tail -n 1) != ro,* ]] || echo "store closed"
             elif [ -z "$1" ] || ! command -v rclone >/dev/null; then
                 return 0
-            elif ! said=$(rclone lsf --config "$bundle/file-0" --retries 1 --low-level-retries 2 --contimeout 10s \
-                --timeout 30s "$1"); then
+            elif ! said=$("${far[@]}" lsf "$1"); then
                 echo "store failed" && return
+            elif [ -n "$2" ] && ! "${far[@]}" rcat --s3-no-head "$1/$2" </dev/null; then
+                echo "store closed"
             fi
             if grep -qE '^(pieces|last)/$|\.kho$' <<<"$said"; then echo "store used"; else echo "store empty"; fi
         }
@@ -177,11 +182,28 @@ enum MachineScript {
             [ ! -e $data ] || { mv -T $data "$data.$stamp" && sync /var/lib/kho; }
         }
 
+        # kho-archive goes on, since the store may lack the last files.
+        retire() {
+            stop
+            systemctl -q disable --now khod kho-backup.timer kho-drill.timer
+            ! systemctl -q is-enabled kho-http 2>/dev/null || systemctl -q disable --now kho-http
+        }
+
+        # An empty directory for the archive was made before the user kho existed.
+        own_store() {
+            local store
+            store=$(sed -n 's|^KHO_ARCHIVE_TO=/|/|p' /etc/kho/archive.env)
+            [ -n "$store" ] || return 0
+            as_kho test -w "$store" || [ -n "$(ls -A -I lost+found "$store")" ] || chown --from=root kho: "$store"
+            as_kho touch "$store/probe"
+        }
+
         # serve UNIT...: a name after a minus sign is stopped.
         serve() {
             local unit
             for unit; do
                 if [[ $unit == -* ]]; then systemctl -q disable --now "${unit#-}" && continue; fi
+                [ "$unit" != kho-archive ] || own_store
                 systemctl -q enable "$unit"
                 if is_stale "$unit" || ! systemctl -q is-active "$unit"; then start_unit "$unit"; fi
             done
@@ -220,13 +242,24 @@ enum MachineScript {
             as_kho kho node recover --config $config -o json "${options[@]}"
         }
 
-        # If the restoration is refused, the node gets its data back.
+        # replace ID...: notes the clusters that the next one on this machine replaces.
+        replace() { printf '%s\n' "$@" >/var/lib/kho/replaced && sync /var/lib/kho{/replaced,}; }
+
+        give_back() {
+            [ -e $data.before ] || return 0
+            [ ! -e $data ] || rmdir $data 2>/dev/null || mv -T $data "$(mktemp -u "$data.$stamp.XXX")"
+            mv -T $data.before $data
+        }
+
+        # If the restoration fails, the node gets its data back. After a power cut, the next one begins with that.
         restore() {
             local status=0
             mount_store
-            [ ! -e $data/state ] || set_aside
+            [ -e $data/identity ] || give_back
+            [ ! -e $data.before ] || mv -T $data.before "$data.$stamp.0"
+            [ ! -e $data/state ] || mv -T $data $data.before
             as_kho kho node restore "$archive" --backup-key $key --config $config -o json "$@" || status=$?
-            if [ $status != 0 ] && [ -e "$data.$stamp" ]; then mv -T "$data.$stamp" $data; fi
+            if [ $status != 0 ]; then give_back; elif [ -e $data.before ]; then mv -T $data.before "$data.$stamp"; fi
             return $status
         }
 
@@ -234,12 +267,13 @@ enum MachineScript {
 
         # all FOLDER UNIT...: sets up a machine without kho deploy. It restarts no node.
         all() {
-            local is_new=
-            [ -e $config ] || is_new=1
-            [ "$is_new" ] || is_this_node || { echo "$config is not of node $node of this cluster" >&2 && exit 78; }
+            local unfinished=/etc/kho/unfinished
+            [ ! -e $config ] || is_this_node || { echo "$config is not of node $node of this cluster" >&2 && exit 78; }
+            [ -e $config ] || install -D -m 644 /dev/null $unfinished
             packages
             certify
-            if [ "$is_new" ]; then start "$1"; fi
+            if [ -e $unfinished ]; then start "$1"; fi
+            rm -f $unfinished
             serve "${@:2}"
         }
 

@@ -53,7 +53,7 @@ struct Inspection {
         for index in machines.indices { machines[index].archives = archivers.contains(machines[index].name) }
         try checkReplacements()
         missingGateways = try machines.compactMap { try $0.gateway(secrets) }.unique
-        try await findCluster()
+        try await findCluster(beside: connections.silent.map(\.node))
         try await askCluster(patience: patience)
     }
 
@@ -142,20 +142,23 @@ struct Inspection {
 
     // MARK: The cluster
 
-    private mutating func findCluster() async throws {
+    /// - Parameter silent: the machines that ssh does not reach, which need not be lost.
+    private mutating func findCluster(beside silent: [ClusterFile.Node]) async throws {
         let former = formerClusters
         let ids = machines.compactMap(\.cluster).unique.filter { !former.contains($0) }
         clusterID = ids.first
+        let rivals = try await secrets.leaders(at: silent.map(\.admin)).filter { $0.clusterID != ids.first }
+        try refuse(
+            "another cluster works on machines that ssh does not reach",
+            rivals.map { "cluster \($0.clusterID ?? ""): \($0.name)" },
+            remedy: "make ssh reach them, and check that the file is the newest; or stop khod there")
         // A cluster that still works was not lost, so its successor may be a trial.
         let old = machines.filter { $0.runs && $0.cluster != nil && $0.cluster != ids.first && !$0.isFenced }
-        var leads = false
-        if !old.isEmpty {
-            let answers = try await secrets.administration(at: []).askAll(old.map(\.node.admin), .nodePosition)
-            leads = answers.contains { (try? $0.get())?.hasLeader == true }
-        }
+        let leads = try await !secrets.leaders(at: old.map(\.node.admin)).isEmpty
         guard ids.count > 1 || leads else { return }
         let details: [Message] = machines.compactMap(\.cluster).unique.map { id in
-            "cluster \(id): \(machines.filter { $0.cluster == id }.map(\.name).joined(separator: ", "))"
+            let names = machines.filter { $0.cluster == id }.map(\.name).joined(separator: ", ")
+            return former.contains(id) ? "cluster \(id), which was replaced: \(names)" : "cluster \(id): \(names)"
         }
         try refuse(
             "the machines have the data of several clusters", details,
@@ -187,6 +190,8 @@ struct Inspection {
         guard let leader = status.leader, let address = leader.endpoint else { return }
         cluster?.hasLeader = true
         cluster?.unfenced = leader.replica?.fences?.predecessors.map(\.clusterID) ?? []
+        let forgotten = own.flatMap(\.forgotten).unique
+        cluster?.unfenced += forgotten
         try await askCatalogue(administration.only(address), status)
     }
 
@@ -253,6 +258,14 @@ extension ArchiveStatus {
 }
 
 extension Secrets {
+    /// The nodes at these addresses that follow a leader, or are one.
+    func leaders(at addresses: [Endpoint]) async throws(CommandError) -> [NodePosition] {
+        guard !addresses.isEmpty, hasAdministrator else { return [] }
+        let administration = try administration(at: [])
+        let answers = await administration.limited(to: administration.surveyLimit).askAll(addresses, .nodePosition)
+        return answers.compactMap { try? $0.get() }.filter(\.hasLeader)
+    }
+
     /// The administration ports at these addresses, whatever the user's contexts and variables say.
     func administration(at endpoints: [Endpoint]) throws(CommandError) -> Administration {
         var flags = reach(endpoints)

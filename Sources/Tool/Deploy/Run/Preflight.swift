@@ -9,8 +9,9 @@ import NodeFiles
 struct Preflight {
     /// A line for each fault, with its remedy.
     private(set) var faults: [Message] = []
-    /// Whether the store can be listed, and whether it has a cluster's files.
-    private(set) var hasStore: Bool = false
+    /// The machines that can list the store, as far as is known.
+    private(set) var readers: [String] = []
+    /// Whether the store has a cluster's files.
     private(set) var hasArchive: Bool = false
 
     /// The first releases that the packages run on.
@@ -20,10 +21,15 @@ struct Preflight {
     /// Kho's packages and rclone, unpacked beside those that they replace.
     private static let packageBytes: Int = 512 << 20
 
-    /// - Parameter version: see `Inspection.situation`.
+    /// The empty file that shows whether a key may write to the bucket.
+    private static let probe: String = "probe"
+
+    /// - Parameters:
+    ///   - version: see `Inspection.situation`.
+    ///   - mayWrite: whether a key that is new to a machine is tried with the probe.
     init(
         _ found: Inspection, of file: ClusterFile, _ secrets: Secrets, _ packages: Packages?, version: String?,
-        by connections: Connections
+        by connections: Connections, mayWrite: Bool
     ) throws {
         let stateBytes = found.status?.nodes.compactMap(\.replica?.dataBytes).max() ?? 0
         for machine in found.machines {
@@ -38,7 +44,14 @@ struct Preflight {
         if let packages, let level = found.status?.level, !packages.knows(level: level) {
             faults.append("release \(packages.version) cannot run a cluster of level \(level)")
         }
-        try checkNetwork(found.machines, file, secrets, connections)
+        try checkNetwork(found.machines, file, secrets, connections, mayWrite: mayWrite && faults.isEmpty)
+        // A node would take no new backup for a store that has changed.
+        let sender = found.machines.first { machine in
+            (try? found.status?.member(machine.name))?.replica?.archive?.hasBackup == true
+                && machine.report.has("enabled", "kho-archive")
+        }
+        guard let sender, !readers.isEmpty, !hasArchive else { return }
+        faults.append("the store is empty: copy the old store into it, or /var/backups/kho of \(sender.name)")
     }
 
     private static func faults(ofSystem machine: Machine, read span: ClosedRange<Int64>) -> [Message] {
@@ -92,7 +105,7 @@ struct Preflight {
 
     /// A port counts as reached if it answers or refuses, since a new machine has nobody to listen there.
     private mutating func checkNetwork(
-        _ machines: [Machine], _ file: ClusterFile, _ secrets: Secrets, _ connections: Connections
+        _ machines: [Machine], _ file: ClusterFile, _ secrets: Secrets, _ connections: Connections, mayWrite: Bool
     ) throws {
         func addresses(_ port: Int, of machines: [Machine]) -> [String] {
             machines.map { Endpoint(host: $0.node.host, port: port).description }
@@ -103,13 +116,14 @@ struct Preflight {
             let clients =
                 machine.node.url == nil ? [] : addresses(Reach.clientPort, of: machines.filter(\.node.isQuery))
             let ports = addresses(NodeSettings.peerPort, of: machines) + admin + clients
-            return Bundle(["reach", file.store.target] + ports, for: machine.name, files: credentials)
+            let probe = mayWrite && !machine.hasCredentials(by: file, secrets) ? Self.probe : ""
+            return Bundle(["reach", file.store.target, probe] + ports, for: machine.name, files: credentials)
         }
         var callers = zip(machines, programs).map { (name: $0.name, program: $1) }
         // An empty machine has no rclone.
         let isListed = programs.contains { MachineReport($0.output).has("store") }
-        let bundle = Bundle(["reach", isListed ? "" : file.store.target] + admin, for: "", files: credentials)
-        callers.append(("localhost", try Connections.runHere(bundle)))
+        let words = ["reach", isListed ? "" : file.store.target, mayWrite ? Self.probe : ""] + admin
+        callers.append(("localhost", try Connections.runHere(Bundle(words, for: "", files: credentials))))
         let reports = callers.map { MachineReport($0.program.output) }
         for (caller, report) in zip(callers, reports) {
             let blocked = report.all("blocked").sorted().joined(separator: ", ")
@@ -120,10 +134,29 @@ struct Preflight {
                 faults.append("another program listens at \(address)")
             }
         }
-        hasArchive = reports.contains { $0.has("store", "used") }
-        let failed = zip(callers, reports).filter { $1.has("store", "failed") }.map(\.0)
-        hasStore = failed.isEmpty && reports.contains { $0.has("store") }
-        guard !hasStore else { return }
+        checkStore(by: callers, file, secrets)
+    }
+
+    private mutating func checkStore(
+        by callers: [(name: String, program: Program)], _ file: ClusterFile, _ secrets: Secrets
+    ) {
+        func finding(_ state: String) -> [(name: String, program: Program)] {
+            callers.filter { MachineReport($0.program.output).has("store", state) }
+        }
+        let closed = finding("closed")
+        if let first = closed.first {
+            let names = closed.map(\.name).joined(separator: ", ")
+            faults.append(
+                file.store.isBucket
+                    ? "the store's key cannot write: give it the rights that kho archive policy prints"
+                    : "\(file.store.target) is read-only on \(names)")
+            faults += first.program.lastErrors.suffix(2)
+        }
+        let failed = finding("failed")
+        hasArchive = !finding("used").isEmpty
+        let isListed = hasArchive || !finding("empty").isEmpty
+        if isListed { readers = callers.map(\.name).filter { name in !failed.contains { $0.name == name } } }
+        guard !isListed || !failed.isEmpty else { return }
         let names = failed.map(\.name).joined(separator: ", ")
         guard let first = failed.first else {
             return faults.append("to check the store, install rclone on this machine")

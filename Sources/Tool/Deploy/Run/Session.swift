@@ -36,7 +36,7 @@ final class Session {
     private static let electionSeconds: Int = 15
 
     /// Connects, looks and checks. It changes nothing on any machine.
-    init(_ file: ClusterFile, for purpose: Purpose) async throws {
+    init(_ file: ClusterFile, for purpose: Purpose, isDryRun: Bool) async throws {
         self.file = file
         var secrets = Secrets(of: file)
         packages = purpose == .deploy ? try Packages(in: file.packages) : try? Packages(in: file.packages)
@@ -49,9 +49,11 @@ final class Session {
         if !absent.isEmpty {
             StandardStreams.warn(
                 "these machines do not answer, and stay as they are: \(absent.joined(separator: ", "))")
+            for line in Self.silence(of: connections).details { StandardStreams.tell("  \(line)") }
         }
         try secrets.readCredentials()
-        preflight = try Preflight(found, of: file, secrets, packages, version: version, by: connections)
+        preflight = try Preflight(
+            found, of: file, secrets, packages, version: version, by: connections, mayWrite: !isDryRun)
         self.secrets = secrets
         self.found = found
         guard purpose == .restore(force: true) || preflight.faults.isEmpty else {
@@ -83,7 +85,9 @@ final class Session {
     private static func checkCluster(_ found: Inspection, without absent: [String], by connections: Connections) throws
     {
         let lacksVoter = found.cluster?.members.contains { $0.isVoter && absent.contains($0.name) } ?? true
-        if lacksVoter, !absent.isEmpty { throw silence(of: connections) }
+        // The silent site may have replaced a cluster whose nodes were stopped.
+        let isStopped = found.cluster?.hasLeader != true && found.own.contains { !$0.runs }
+        if lacksVoter || isStopped, !absent.isEmpty { throw silence(of: connections) }
         guard found.cluster == nil, found.machines.contains(where: { $0.cluster != nil }) else { return }
         throw CommandError(
             8005, "the machines have only the data of a cluster that was replaced",
@@ -142,14 +146,31 @@ final class Session {
     func approve(_ plan: Plan, _ consent: Consent) throws {
         for step in plan.steps {
             StandardStreams.write(line(step) + "\n")
-            guard case .configure(let names) = step else { continue }
-            for machine in found.machines where names.contains(machine.name) { showDifferences(of: machine) }
+            let machines = found.machines.filter { step.nodes.contains($0.name) }
+            if case .install = step { showReleases(of: machines) }
+            if case .configure = step { machines.forEach(showDifferences) }
+        }
+        // An old copy of the file would ask for the same.
+        let sites = found.status?.voters.compactMap { file[$0.name]?.site } ?? []
+        if found.cluster?.hasLeader == true, let site = sites.first, !sites.contains(file.active) {
+            StandardStreams.warn(
+                "the cluster serves from site \(site), and this file makes \(file.active) the active one")
         }
         if let obstacle = plan.obstacle { StandardStreams.warn(obstacle.error([]).message) }
         if consent.isDryRun { throw CommandError.checkFailed("the machines differ from \(file.path)") }
         for name in plan.leaving where !consent.removals.contains(name) { try confirmRemoval(of: name) }
         guard !consent.yes else { return }
         try Confirmation.ask("take these steps", act: "this plan", remedy: "--yes", refusal: "nothing was changed")
+    }
+
+    private func showReleases(of machines: [Machine]) {
+        guard let packages else { return }
+        for old in machines.compactMap({ $0.report.version(of: "khod") }).unique where old != packages.version {
+            StandardStreams.write(HumanText.escaped("  \(old) -> \(packages.version)") + "\n")
+            if packages.precedes(old) {
+                StandardStreams.warn("\(file.packages) is older than the release that is installed")
+            }
+        }
     }
 
     private func showDifferences(of machine: Machine) {

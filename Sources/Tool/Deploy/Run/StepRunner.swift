@@ -51,12 +51,12 @@ struct StepRunner {
         case .replace(let name, let successor):
             try await waitUntilWorking([successor])
             try kho(["member", "replace", name, "--by", successor, "--yes"])
+            retire(name)
         case .remove(let name):
             try await waitUntilWorking([])
             try kho(["member", "remove", name, "--yes"])
-        case .fence(let id):
-            try await waitUntilWorking([])
-            try kho(["cluster", "fence", id])
+            retire(name)
+        case .fence(let id): try await fence(id)
         case .restart(let names):
             try await waitUntilWorking(names + file.voters.map(\.name))
             try kho(["cluster", "restart"] + names)
@@ -93,6 +93,21 @@ struct StepRunner {
         }
         guard case .setAside = step else { return }
         StandardStreams.note("no erasure reaches /var/lib/kho/data.*: keep their audit files, then delete them")
+    }
+
+    /// Stops the machine of a removed member, if the file no longer has it and it still has that member's data.
+    private func retire(_ name: String) {
+        guard let old = try? found.status?.member(name), let host = old.endpoint?.host,
+            !file.nodes.contains(where: { $0.host == host })
+        else { return }
+        let node = ClusterFile.Node(name: name, site: "", host: host, isQuery: false)
+        let machine = [Machine(node: node, report: MachineReport(""))]
+        let look = try? connections.expect(on: machine) { MachineReport.look(at: $0.node) }
+        let identity = try? MachineReport(look?.first?.output ?? "").directory(of: name, in: file.name)?.identity
+        guard identity?.incarnation.description == old.member.incarnation,
+            (try? connections.expect(on: machine) { Bundle(["retire"], for: $0.name) }) != nil
+        else { return StandardStreams.warn("the former member at \(host) cannot be reached, and was not stopped") }
+        StandardStreams.note("the former member at \(host) is stopped")
     }
 
     private func bundle(of step: Step, for machine: Machine) throws -> Bundle {
@@ -132,6 +147,23 @@ struct StepRunner {
     }
 
     // MARK: The cluster
+
+    /// As `kho member add` does, it spares a cluster that works, since this one may be a trial beside it.
+    private mutating func fence(_ id: String) async throws {
+        try await waitUntilWorking([])
+        let status = try await ClusterStatus.take(secrets.administration(at: members))
+        let predecessors = status.leader?.replica?.fences?.predecessors ?? []
+        let addresses = predecessors.filter { $0.clusterID == id }.flatMap(\.admin)
+        guard
+            try await !secrets.leaders(at: addresses.compactMap { Endpoint($0) }).contains(where: { $0.clusterID == id }
+            )
+        else {
+            throw CommandError(
+                8005, "the old cluster \(id) still runs, so this one is a trial and stops nothing",
+                remedy: "if it is no trial, stop the old nodes, and repeat the command")
+        }
+        try kho(["cluster", "fence", id])
+    }
 
     private mutating func register() async throws {
         try await waitUntilWorking([])
