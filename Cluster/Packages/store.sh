@@ -12,13 +12,17 @@ access_key_id = kho
 secret_access_key = $secret
 no_check_bucket = true
 END
-# The user kho has no right of its own.
+mkdir "$scratch/store"
+# The user kho has no right of its own, and the user reader may not write.
 jq -n --arg secret "$secret" '{identities: [
     {name: "admin", credentials: [{accessKey: "admin", secretKey: $secret}], actions: ["Admin"]},
-    {name: "kho", credentials: [{accessKey: "kho", secretKey: $secret}]}]}' >"$scratch/s3.json"
-mkdir "$scratch/store"
+    {name: "reader", credentials: [{accessKey: "reader", secretKey: $secret}], actions: ["Read", "List"]},
+    {name: "kho", credentials: [{accessKey: "kho", secretKey: $secret}]}]}' >"$scratch/store/s3.json"
+# SeaweedFS has its sockets at fixed paths in /tmp, so its folder becomes a /tmp of its own.
 start_store() {
-    env -i -C "$scratch/store" "$weed" server -s3 -s3.config="$scratch/s3.json" -dir=. \
+    # shellcheck disable=SC2016 # the inner shell expands these
+    unshare --mount sh -c 'exec 3<"$0" && mount --bind "$1" /tmp && shift && exec env -i -C /tmp /proc/self/fd/3 "$@"' \
+        "$weed" "$scratch/store" server -s3 -s3.config=s3.json -dir=. \
         -ip=127.0.2.1 -ip.bind=127.0.2.1 -master.telemetry=false -s3.port.iceberg=0 -volume.max=32 \
         -master.volumeSizeLimitMB=64 >>"$scratch/store/log" 2>&1 &
     store=$!

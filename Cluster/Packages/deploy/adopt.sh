@@ -10,24 +10,22 @@ for package in kho khod; do
     dpkg-deb -Znone -b "$scratch/unpacked" "$scratch/older/$package.deb" >/dev/null
     rm -r "$scratch/unpacked"
 done
-expect kho cert ca --dir secrets --cluster bac-giang
-expect kho cert client --dir secrets --role administrator --agency van-hanh --system an --name admin
+nodes=(n1 n2 n3 q1)
+source "$here/by-hand.sh"
+make_certificates
+install -d -m 0700 secrets
+cp certificates/{ca,admin}.{crt,key} secrets
 expect kho node backup-key secrets/backup.key
 power_on "${six[@]}"
-for name in n1 n2 n3 q1; do
-    root=$machines/$name role=storage
-    [ $name != q1 ] || role=query
-    cp "$scratch"/older/*.deb "$root/root"
-    expect on $name apt-get install -q -y --no-install-recommends /root/kho.deb /root/khod.deb
-    expect kho cert node --dir secrets --name $name --host "${address[$name]}"
-    sed -E "s#([\"/])[nq]1(\"|\.)#\1$name\2#; s/10\.1\.0\.[0-9]+/${address[$name]}/; /^encryption = /d" \
-        "$root/etc/kho/$role.toml.example" >"$root/etc/kho/khod.toml"
-    install -m 444 secrets/{$name,ca}.crt "$root/etc/kho"
-    install -m 400 secrets/{$name,backup}.key "$root/var/lib/kho/keys"
-    expect on $name chown -R kho:kho /var/lib/kho
-    [ $name != q1 ] || printf '[disclosures]\nkeep_days = 3650\n' >>"$root/etc/kho/khod.toml"
-    expect on $name kho node new
-    expect on $name systemctl start khod
+for name in "${nodes[@]}"; do
+    cp "$scratch"/older/*.deb "$machines/$name/root"
+    expect on "$name" apt-get install -q -y --no-install-recommends /root/kho.deb /root/khod.deb
+    configure "$name" etc/kho/khod.toml kho
+    install -m 0400 secrets/backup.key "$machines/$name/var/lib/kho/keys"
+    expect on "$name" chown kho /var/lib/kho/keys/backup.key
+    [ "$name" != q1 ] || printf '[disclosures]\nkeep_days = 3650\n' >>"$machines/q1/etc/kho/khod.toml"
+    expect on "$name" kho node new
+    expect on "$name" systemctl start khod
 done
 expect kho context add bac-giang --admin-endpoints "${address[n1]},${address[n2]},${address[n3]}" \
     --cert secrets/admin.crt --cert-key secrets/admin.key --ca secrets/ca.crt

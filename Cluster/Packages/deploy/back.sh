@@ -16,6 +16,15 @@ expect as owner get ho-kinh-doanh 2400009999
 leaves_alone 0 "restored already" kho restore --cluster bac-giang
 is_deployed
 
+say "an old copy of the file begins no second cluster, also if ssh does not reach the first"
+power_on n5 q3
+sed -E "s/^active = .*/active = \"main\"/; /^storage.n[23] /d
+    s/${address[n1]}\"/${address[n5]}\"/; s/${address[q1]}\"/${address[q3]}\"/" cluster.toml >old.toml
+for name in n4 q2; do expect on $name systemctl stop ssh; done
+leaves_alone 78 "another cluster works" kho restore --file old.toml --cluster bac-giang
+for name in n4 q2; do expect on $name systemctl start ssh; done
+for name in n5 q3; do power_off $name; done
+
 say "an undo finds the archive and its key by the file"
 moment=$(applied_index)
 expect as owner put ho-kinh-doanh 2400008888 name="A mistake" commune=viet-yen
@@ -38,3 +47,4 @@ power_on n1 n2 n3 q1
 for name in n1 n2 n3 q1; do until_done is_fenced $name; done
 sed -i 's/^active = .*/active = "main"/' cluster.toml
 leaves_alone 2 "n1 n2 n3 q1: stop, and move the data directory aside" kho deploy --dry-run
+said "the cluster serves from site second"

@@ -21,6 +21,12 @@ shown kho deploy --yes
 said "n1:/etc/kho/khod.toml  + disclosures.keep_days = 500"
 query=${address[q3]} expect as owner get ho-kinh-doanh 2400000001
 
+say "a node that is removed stops"
+sed -i /^query.q3/d cluster.toml
+shown kho deploy --yes --remove q3
+[ -z "$(main_process q3)" ] || failed "q3 still runs"
+! on q3 systemctl is-enabled khod >"$scratch/last" || failed "q3 would start again"
+
 say "certificates are renewed, and no node restarts"
 for name in n1 q1; do
     expect kho cert node --dir secrets --name "$name" --host "${address[$name]}" --days 41

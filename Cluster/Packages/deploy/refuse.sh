@@ -27,6 +27,8 @@ expect on n1 umount /var/lib/kho
 say "a wrong key of the store"
 write_credentials wrong
 leaves_alone 78 "the store cannot be read" kho deploy --yes
+write_credentials "$secret" reader
+leaves_alone 78 "key cannot write" kho deploy --yes
 write_credentials "$secret"
 
 say "two runs at once"
