@@ -85,7 +85,7 @@ enum MachineScript {
                 return 0
             elif ! said=$("${far[@]}" lsf "$1"); then
                 echo "store failed" && return
-            elif [ -n "$2" ] && ! "${far[@]}" rcat --s3-no-head "$1/$2" </dev/null; then
+            elif [ -n "$2" ] && ! "${far[@]}" rcat --s3-no-head "$1/$2" < <(:); then
                 echo "store closed"
             fi
             if grep -qE '^(pieces|last)/$|\.kho$' <<<"$said"; then echo "store used"; else echo "store empty"; fi
