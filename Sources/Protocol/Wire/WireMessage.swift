@@ -27,7 +27,7 @@ public enum Consistency: Equatable, Sendable {
 }
 
 /// For whom and why a record is read or written; kept with the disclosure. Each text has at most
-/// `Limits.disclosureTextBytes` bytes; empty means not said.
+/// `Limits.disclosureTextBytes` bytes, and a longer purpose is cut when it is sent. Empty means not said.
 public struct RequestContext: Hashable, Sendable {
     public var purpose: String
     public var caseNumber: String
@@ -108,7 +108,8 @@ package struct RequestPreamble: Equatable, Sendable {
             out.write(UInt16(ids.count))
             for id in ids { out.write(id.rawValue) }
         }
-        for text in [context.purpose, context.caseNumber, context.endUser] where !text.isEmpty { out.write16(text) }
+        if !context.purpose.isEmpty { out.write16(context.purpose.shortened(toBytes: Limits.disclosureTextBytes)) }
+        for text in [context.caseNumber, context.endUser] where !text.isEmpty { out.write16(text) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {

@@ -183,7 +183,11 @@ import Testing
         // A change of the catalogue that concerns others must not make the answer be read and charged twice.
         try served.apply("{kind: agency, code: other, name: C}")
         try await register.put("1")
-        let purpose = ["Kho-Purpose: thanh%20tra"]
+        // The log keeps 200 bytes of a purpose, and no part of a letter. A case number is never cut.
+        let long = String(repeating: "%E1%BB%87", count: 1_000)
+        let purpose = ["Kho-Purpose: thanh%20tra" + long]
+        let wrong = try await served.send(register.path, as: register.reader, fields: ["Kho-Case: " + long]).answer()
+        #expect(wrong["detail"] == "Kho-Case has at most 200 bytes, not 3000")
         let one = try await served.send("\(register.path)?\(since)", as: register.reader, fields: purpose).answer()
         let id = try #require(one.header("Kho-Disclosure"))
         for key in ["2", "3"] { try await register.put(key) }
@@ -193,7 +197,8 @@ import Testing
         refused.expect(429, 4002, naming: "recordsADay")
         #expect(refused.header("Retry-After") != nil)
         let lines = try served.cluster.command(["disclosure", "search", "--id", id, "-o", "json"])
-        #expect(lines.contains("thanh tra") && lines.contains("WATCH"), "\(lines)")
+        let kept = "\"thanh tra" + String(repeating: "ệ", count: 63) + "\""
+        #expect(lines.contains(kept) && lines.contains("WATCH"), "\(lines)")
     }
 }
 

@@ -26,6 +26,10 @@ extension ClientTests {
                 first.preamble.handle == 1 && first.preamble.dataset == dataset
                     && first.preamble.fields == FieldMask([FieldID(1), FieldID(9)]))
             #expect(first.preamble.context == RequestContext(purpose: "tra cứu", caseNumber: "HS-1", endUser: "an"))
+            let long = RequestContext(purpose: String(repeating: "ệ", count: 67))
+            _ = try await client.get(key("24"), from: dataset, ReadOptions(context: long))
+            let cut = try #require(try node.seen.last?.message(Get.self))
+            #expect(cut.preamble.context.purpose == String(repeating: "ệ", count: 66))
             let identity = try await client.identity()
             #expect(identity.principal == "consumer/so-y-te/benh-vien" && identity.node == "truy-van-1")
             #expect(node.connectionCount == 1)
@@ -163,7 +167,7 @@ extension ClientTests {
                 isInvalid(
                     await failure { () async throws(KhoError) in
                         try await client.get(
-                            key("a"), from: dataset, ReadOptions(context: RequestContext(purpose: String(repeating: "x", count: 201))))
+                            key("a"), from: dataset, ReadOptions(context: RequestContext(caseNumber: String(repeating: "x", count: 201))))
                     }))
             #expect(
                 isInvalid(

@@ -79,24 +79,29 @@ package struct WebRequest: Sendable {
     }
 
     /// The request's end user and purpose, from the header fields `Kho-Purpose`, `Kho-Case` and `Kho-End-User`, in
-    /// which everything but ASCII is escaped as in URLs.
+    /// which everything but ASCII is escaped as in URLs. A purpose may have any length: the client cuts it.
     package func context() throws(Problem) -> RequestContext {
         // Most requests have none of them, and a search reads each field.
         guard headers.contains(where: { $0.name.utf8.count >= 8 && $0.name.lowercasedHasPrefix("kho-") }) else {
             return RequestContext()
         }
         return RequestContext(
-            purpose: try escaped("Kho-Purpose"), caseNumber: try escaped("Kho-Case"),
-            endUser: try escaped("Kho-End-User"))
+            purpose: try escaped("Kho-Purpose"), caseNumber: try identifier("Kho-Case"),
+            endUser: try identifier("Kho-End-User"))
+    }
+
+    private func identifier(_ name: String) throws(Problem) -> String {
+        let text = try escaped(name)
+        guard text.utf8.count <= Limits.disclosureTextBytes else {
+            throw .invalid("\(name) has at most \(Limits.disclosureTextBytes) bytes, not \(text.utf8.count)")
+        }
+        return text
     }
 
     private func escaped(_ name: String) throws(Problem) -> String {
         guard let value = try header(name) else { return "" }
-        guard let text = PercentEncoding.decoded(value), text.utf8.count <= Limits.disclosureTextBytes,
-            text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F })
-        else {
-            throw .invalid(
-                "\(name) must be text of at most \(Limits.disclosureTextBytes) bytes, escaped as in URLs (thanh%20tra)")
+        guard let text = PercentEncoding.decoded(value), text.utf8.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else {
+            throw .invalid("\(name) must be one line of text, escaped as in URLs (thanh%20tra)")
         }
         return text
     }

@@ -31,9 +31,10 @@ enum Arguments {
         guard !key.isEmpty, key.count <= Limits.recordKeyBytes else { throw .invalid("a key has 1 to \(Limits.recordKeyBytes) bytes") }
     }
 
+    /// A purpose may be cut. The beginning of a case number or of a name could be another one.
     static func check(_ context: RequestContext) throws(KhoError) {
-        for text in [context.purpose, context.caseNumber, context.endUser] where text.utf8.count > Limits.disclosureTextBytes {
-            throw .invalid("purpose, case number and end user have at most \(Limits.disclosureTextBytes) bytes each")
+        for text in [context.caseNumber, context.endUser] where text.utf8.count > Limits.disclosureTextBytes {
+            throw .invalid("case number and end user have at most \(Limits.disclosureTextBytes) bytes each")
         }
     }
 

@@ -28,8 +28,8 @@ struct PersonCommand: AsyncParsableCommand {
     func run() async throws {
         let person = try PersonNumber(number)
         guard !caseNumber.allSatisfy(\.isWhitespace) else { throw CommandError.usage("--case is empty") }
-        guard max(caseNumber.utf8.count, purpose.utf8.count) <= Limits.disclosureTextBytes else {
-            throw CommandError.usage("--case and --purpose have at most \(Limits.disclosureTextBytes) bytes each")
+        guard caseNumber.utf8.count <= Limits.disclosureTextBytes else {
+            throw CommandError.usage("--case has at most \(Limits.disclosureTextBytes) bytes")
         }
         let output = try report.open(try cluster.settings(), isPrivate: true)
         let client = try await cluster.consumerClient()

@@ -35,6 +35,15 @@ final class Bytes {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
+    /** The text's first code points, as many as fit so many bytes of UTF-8. */
+    static String shortened(String text, int most) {
+        byte[] bytes = utf8(text);
+        if (bytes.length <= most) return text;
+        int end = most;
+        while ((bytes[end] & 0xC0) == 0x80) end--;
+        return new String(bytes, 0, end, StandardCharsets.UTF_8);
+    }
+
     /** The text as Kho keeps it: in Unicode normalisation form C, however it was typed. */
     static String normal(String text) {
         for (int i = 0; i < text.length(); i++) {

@@ -34,7 +34,7 @@ public class Caller {
 
     // How to ask.
 
-    /** The same caller, which says what its requests are for; at most 200 bytes. */
+    /** The same caller, which says what its requests are for; the log keeps the first 200 bytes. */
     public Caller purpose(String purpose) {
         return with(new Context(context.maxAgeMillis(), purpose, context.caseNumber(), context.endUser()));
     }

@@ -5,9 +5,10 @@ record Context(long maxAgeMillis, String purpose, String caseNumber, String endU
     static final Context NONE = new Context(-1, "", "", "");
 
     Context {
-        for (String text : new String[] {purpose, caseNumber, endUser}) {
+        purpose = Bytes.shortened(purpose, Limits.CONTEXT_BYTES);
+        for (String text : new String[] {caseNumber, endUser}) {
             if (Bytes.utf8(text).length > Limits.CONTEXT_BYTES) {
-                throw KhoException.invalid("purpose, case and end user have at most 200 bytes each");
+                throw KhoException.invalid("case and end user have at most 200 bytes each");
             }
         }
     }
