@@ -164,7 +164,7 @@ extension ProcessTests {
     func suspendAndPause(_ code: String) throws {
         try kho("agreement", "suspend", code, "--reason", "Chờ hồ sơ", as: "owner")
         #expect(try object(kho("agreement", "suspend", code, "-o", "json", as: "owner"))["effect"] == "unchanged")
-        try kho("get", "ho", "1", as: "tax", status: 1, says: "KHO-2004")
+        try kho("get", "ho", "1", as: "tax", status: 1, says: "KHO-2004: your agreement for dataset ho is suspended")
         #expect(try kho("agreement", "list", as: "tax").output.contains("Chờ hồ sơ"))
         try kho("agreement", "approve", code, as: "owner", says: "lifts a suspension")
         #expect(try !kho("agreement", "approve", code, as: "owner").errors.contains("suspension"))

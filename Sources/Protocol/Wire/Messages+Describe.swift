@@ -161,6 +161,11 @@ extension ByteReader {
 extension Description {
     /// What stands behind the datasets, which a reader of an earlier release ignores.
     fileprivate func encodeRest(into out: inout ByteWriter) {
+        if let lapse, datasets.isEmpty {
+            // The six lists, which are empty without a dataset.
+            for _ in 0..<6 { out.write(UInt16(0)) }
+            return out.write(lapse.rawValue)
+        }
         let partial = datasets.filter { !$0.writeOnly.isEmpty }
         let summed = datasets.filter { $0.summary != nil }
         let titled = datasets.filter { $0.keyTitle != nil }
@@ -237,6 +242,7 @@ extension Description {
         for _ in 0..<(try reader.readCount16(minimumSize: 4)) {
             if let place = place(DatasetID(try reader.readUInt32())) { datasets[place].folding = .two }
         }
+        if datasets.isEmpty, !reader.isAtEnd { lapse = AgreementLapse(rawValue: try reader.readUInt8()) }
     }
 }
 
@@ -284,6 +290,9 @@ package struct Description: WireMessage {
     package var datasets: [DatasetDescription]
     /// The list goes on: ask again with the last number as `after`.
     package var more: Bool
+    /// Why the one dataset that was asked for is no longer shown. Nil for a principal that never had a right to it, and
+    /// from nodes up to release 0.5.0.
+    package var lapse: AgreementLapse?
 
     package init(info: ReplyInfo, datasets: [DatasetDescription], more: Bool = false) {
         self.info = info

@@ -117,7 +117,6 @@ struct SeenAgreements {
     /// Whether the agreement shows that its consumer has asked for it or has had the right. Any other may be an
     /// administrator's draft, which must not tell of an unlisted dataset.
     private static func isKnownToConsumer(_ agreement: Agreement) -> Bool {
-        agreement.state == .approved || agreement.decided?.act == .approve || agreement.answered?.act == .approve
-            || agreement.proposed?.isBySteward == true
+        agreement.wasApproved || agreement.proposed?.isBySteward == true
     }
 }

@@ -42,7 +42,8 @@ extension ChangesTests {
 
         let waiting = try await register.waiting()
         try served.cluster.command(["agreement", "revoke", "revoked"])
-        #expect(try await waiting.answer().status == 404)
+        let ended = try await waiting.answer()
+        #expect(ended.status == 403 && ended["detail"]?.string?.contains("was revoked") == true, "\(ended.text)")
     }
 
     @Test func aCallerThatGoesAwayCancelsItsWatch() async throws {

@@ -88,7 +88,7 @@ import Testing
         #expect(try await !office.ask(path, as: tax).text.contains("commune"))
 
         try await office.ask(path + "/suspend", #"{"reason":"Cho\u031B\u0300"}"#, as: owner)
-        try await office.ask(record, as: tax, status: 404)
+        #expect(try await !office.ask(record, as: tax, status: 403).text.contains("Chờ"))
         let listed = try await office.ask("/agreements?dataset=ho", as: tax)["agreements"]?.array
         #expect(listed?.map { $0["suspended"]?["reason"] } == ["Chờ"])
         try await office.ask(path + "/approve", "{}", as: owner)

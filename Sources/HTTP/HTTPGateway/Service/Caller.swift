@@ -58,7 +58,7 @@ package final class Caller: Sendable {
     }
 
     /// The dataset as the caller sees it; from memory, if it is there. An unknown and a hidden dataset give the same
-    /// error.
+    /// error, unless the caller's agreement for it is out of force.
     package func view(_ code: String) async throws(Problem) -> DatasetView {
         guard let view = views.withLock({ $0[code] }) else { return try await freshView(code) }
         // A pause begins and ends without a new policy index: an agreement's changes the fields, a dataset's the
@@ -75,13 +75,13 @@ package final class Caller: Sendable {
         guard !code.isEmpty, code.utf8.count <= Limits.nameBytes, code.utf8.allSatisfy({ $0 < 0x80 }) else {
             throw .noDataset
         }
-        let reply: KhoReply<DatasetDescription?>
-        do throws(KhoError) { reply = try await client.description(of: code, consistency: consistency) } catch {
+        let reply: Description
+        do throws(KhoError) { reply = try await client.lookUp(code: code, consistency: consistency) } catch {
             throw problem(error)
         }
-        guard let description = reply.value else {
+        guard let description = reply.datasets.first else {
             views.withLock { $0[code] = nil }
-            throw .noDataset
+            throw reply.lapse.map(Problem.lapsed) ?? .noDataset
         }
         let view = DatasetView(description, policy: reply.info.policyIndex)
         views.withLock { $0[code] = view }
@@ -122,8 +122,8 @@ package final class Caller: Sendable {
             && newer.description.schema.version == view.description.schema.version
     }
 
-    /// How the dataset looks now, after an error: one that was closed meanwhile must look like an unknown one. Nil if
-    /// nothing has changed.
+    /// How the dataset looks now, after an error: one that was closed meanwhile must give the error of `freshView`. Nil
+    /// if nothing has changed.
     func newer(than view: DatasetView, _ code: String) async throws(Problem) -> DatasetView? {
         let newer = try await freshView(code)
         return newer.policy == view.policy && newer.description.isLike(view.description) ? nil : newer
@@ -135,4 +135,15 @@ extension Problem {
         .notFound,
         detail: "there is no such dataset, or it is not shown to you: see /v1/datasets, "
             + "and /v1/catalogue for those that a steward can ask for")
+
+    /// The answer to a former consumer, whatever it asks of the dataset. It would take 404 for "not registered".
+    static func lapsed(_ lapse: AgreementLapse) -> Problem {
+        let denied = Problem(.denied)
+        return switch lapse {
+        case .expired: denied.saying("your agreement for this dataset has expired: ask the dataset's owner")
+        case .suspended: denied.saying("your agreement for this dataset is suspended: ask the dataset's owner")
+        case .revoked: denied.saying("your agreement for this dataset was revoked: ask the dataset's owner")
+        case .ended: denied.saying("your agreement for this dataset has ended: ask the dataset's owner")
+        }
+    }
 }

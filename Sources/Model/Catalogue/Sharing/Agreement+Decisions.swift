@@ -10,6 +10,9 @@ extension Agreement {
     /// Whether it grants nothing and waits for nothing.
     func isOver(at time: LogTime) -> Bool { state == .revoked || state == .ended || until.map { $0 <= time } ?? false }
 
+    /// Whether it is or was approved. False for one that went out of force before there were stamps.
+    package var wasApproved: Bool { state == .approved || decided?.act == .approve || answered?.act == .approve }
+
     /// The proposal as withdrawn by the consumer, or refused by the owner.
     func answering(_ act: Stamp.Act, reason: String?, _ actor: CommandActor) throws(CatalogueError) -> Agreement {
         if state == .revoked, decided?.act == act { return self }

@@ -39,11 +39,20 @@ extension KhoClient {
         _ code: String, _ consistency: Consistency, by end: MonotonicTime
     ) async throws(KhoError) -> DatasetDescription {
         let key = try await descriptionKey(code, by: end)
-        let found = try await describe(code: code, consistency: consistency, deadline: end.timeLeft)
+        let answer = try await lookUp(code: code, consistency: consistency, deadline: end.timeLeft)
+        let found = answer.datasets.first
         // The catalogue may have given the token to another principal meanwhile.
         if try await descriptionKey(code, by: end) == key { keptDescriptions[key] = found }
         guard let found else {
-            let detail = "the caller sees no dataset \"\(code)\"; describe() lists those that it sees"
+            let agreement = "the caller's agreement for dataset \"\(code)\""
+            let detail: String =
+                switch answer.lapse {
+                case .expired?: "\(agreement) has expired"
+                case .suspended?: "\(agreement) is suspended"
+                case .revoked?: "\(agreement) was revoked"
+                case .ended?: "\(agreement) has ended"
+                case nil: "the caller sees no dataset \"\(code)\"; describe() lists those that it sees"
+                }
             throw .node(WireError(.denied, detail: detail))
         }
         return found

@@ -63,18 +63,11 @@ extension KhoClient {
         return KhoReply(value: reply.records, info: reply.info)
     }
 
-    /// A dataset by its code, or by its number if that is not 0, with the rights under which it was described.
+    /// A dataset by its number, with the rights under which it was described.
     package func description(
-        of code: String = "", _ dataset: DatasetID = DatasetID(0), consistency: Consistency = .linearizable
+        _ dataset: DatasetID, consistency: Consistency = .linearizable
     ) async throws(KhoError) -> KhoReply<DatasetDescription?> {
-        guard code.utf8.count <= Limits.nameBytes else { throw .invalid("a code has 1 to \(Limits.nameBytes) bytes") }
-        var attempt = Attempt(deadline: deadline(nil), .always)
-        let answer = try await requester.call(.describe, &attempt) { handle in
-            Describe(
-                preamble: RequestPreamble(handle: handle, dataset: dataset, consistency: consistency), code: code
-            ).encodedBody
-        }
-        let reply = try answer.decoded(as: Description.self, .description)
+        let reply = try await describe("", dataset, after: DatasetID(0), nil, consistency)
         return KhoReply(value: reply.datasets.first, info: reply.info)
     }
 }

@@ -30,11 +30,18 @@ extension KhoClient {
     public func describe(
         code: String, consistency: Consistency, deadline: Duration? = nil
     ) async throws(KhoError) -> DatasetDescription? {
-        guard !code.isEmpty, code.utf8.count <= Limits.nameBytes else { throw .invalid("a code has 1 to \(Limits.nameBytes) bytes") }
-        return try await describe(code, DatasetID(0), after: DatasetID(0), deadline, consistency).datasets.first
+        try await lookUp(code: code, consistency: consistency, deadline: deadline).datasets.first
     }
 
-    /// The same by the dataset's number.
+    /// The whole answer to the same question, which also says if the principal's agreement is out of force.
+    package func lookUp(
+        code: String, consistency: Consistency = .linearizable, deadline: Duration? = nil
+    ) async throws(KhoError) -> Description {
+        guard !code.isEmpty, code.utf8.count <= Limits.nameBytes else { throw .invalid("a code has 1 to \(Limits.nameBytes) bytes") }
+        return try await describe(code, DatasetID(0), after: DatasetID(0), deadline, consistency)
+    }
+
+    /// The dataset of this number, as `describe(code:)` gives that of a code.
     public func describe(_ dataset: DatasetID, deadline: Duration? = nil) async throws(KhoError) -> DatasetDescription? {
         guard dataset != DatasetID(0) else { throw .invalid("no dataset has the number 0") }
         return try await describe("", dataset, after: DatasetID(0), deadline).datasets.first

@@ -11,7 +11,7 @@ struct DescribeHandler {
     let exchange: Exchange
 
     /// The datasets of which the principal sees something, as it sees them. One that it sees nothing of is as if it
-    /// were not there.
+    /// were not there, except that a former consumer who asks for it is told the state of its agreement.
     func describe(_ message: Describe, _ view: borrowing ReadView) throws(ReadRefusal) {
         guard exchange.isAuthenticated(view) else { return }
         if message.preamble.dataset != DatasetID(0) || !message.code.isEmpty {
@@ -25,8 +25,11 @@ struct DescribeHandler {
             }
             var found: [DatasetDescription] = []
             if let asked, let one = try description(of: asked, view) { found.append(one) }
-            return exchange.reply(
-                .description(Description(info: exchange.info(view, found.first?.schema.version ?? 0), datasets: found)))
+            var answer = Description(info: exchange.info(view, found.first?.schema.version ?? 0), datasets: found)
+            if let asked, found.isEmpty {
+                answer.lapse = AgreementLapse(of: exchange.principal, in: asked.id, view.catalogue, at: view.state.time)
+            }
+            return exchange.reply(.description(answer))
         }
         // An anonymous caller sees what is open in either state.
         if !exchange.basis.isNewest {

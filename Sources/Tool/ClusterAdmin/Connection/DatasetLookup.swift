@@ -8,18 +8,23 @@ import Tabular
 
 extension KhoClient {
     /// The dataset of this code as the caller sees it. An unknown one and one of which the caller sees nothing give the same error, which
-    /// names the nearest code that the caller does see. Only a listed one is known to exist.
+    /// names the nearest code that the caller does see. Only a listed one is known to exist, and one
+    /// for which the caller's agreement is out of force.
     ///
     /// - Parameter remedy: for an unknown code, in place of the advice to check it.
     package func dataset(named code: String, remedy: Message? = nil) async throws(CommandError) -> DatasetDescription {
+        let answer: Description
+        do throws(KhoError) { answer = try await lookUp(code: code) } catch { throw CommandError(error) }
+        if let dataset = answer.datasets.first {
+            dataset.warnOfPause()
+            return dataset
+        }
+        let ofSteward: Message = "as your agency's steward: kho agreement list, or kho agreement propose"
+        if let lapse = answer.lapse {
+            throw CommandError(ErrorCode.notFound.rawValue, .agreement(for: code, lapse), remedy: ofSteward)
+        }
         let codes: [String]
-        do throws(KhoError) {
-            if let dataset = try await describe(code: code) {
-                dataset.warnOfPause()
-                return dataset
-            }
-            codes = try await describe().map(\.code)
-        } catch { throw CommandError(error) }
+        do throws(KhoError) { codes = try await describe().map(\.code) } catch { throw CommandError(error) }
         if (try? await identity().principal.hasPrefix("administrator/")) == true {
             throw CommandError(
                 ErrorCode.notFound.rawValue, Message("there is no dataset \(code) that you may see"),
@@ -28,7 +33,7 @@ extension KhoClient {
         if await isListed(code) {
             throw CommandError(
                 ErrorCode.notFound.rawValue, "dataset \(code) is listed, but no agreement in force gives you a right to it",
-                remedy: "as your agency's steward: kho agreement list, or kho agreement propose")
+                remedy: ofSteward)
         }
         throw .unknownDataset(code, visible: codes, remedy: remedy)
     }
@@ -46,6 +51,15 @@ extension Message {
         for a new dataset, first kho apply -f FILE (kho dataset infer proposes that file); otherwise check its code, \
         or ask its owner
         """
+
+    fileprivate static func agreement(for dataset: String, _ lapse: AgreementLapse) -> Message {
+        switch lapse {
+        case .expired: "your agreement for dataset \(dataset) has expired"
+        case .suspended: "your agreement for dataset \(dataset) is suspended"
+        case .revoked: "your agreement for dataset \(dataset) was revoked"
+        case .ended: "your agreement for dataset \(dataset) has ended"
+        }
+    }
 }
 
 extension CommandError {

@@ -90,9 +90,17 @@ final class Answers {
     /** A field that only a pause keeps out of its dataset's description, and the pause's end. */
     record PausedField(long dataset, Field field, String until) {}
 
-    /** {@code hasPause}: for one of the datasets a pause is announced or in force. */
-    record Description(Info info, List<Dataset> datasets, boolean hasMore, List<PausedField> paused, boolean hasPause) {
+    /**
+     * {@code hasPause}: for one of the datasets a pause is announced or in force. {@code lapse}: what became of the
+     * caller's agreement for the dataset that it asked for, as the end of a sentence; null if the node does not say.
+     */
+    record Description(
+            Info info, List<Dataset> datasets, boolean hasMore, List<PausedField> paused, boolean hasPause,
+            String lapse) {
         private static final int PROBE = 64;
+        private static final int EMPTY_LISTS_BYTES = 12;
+        private static final Map<Integer, String> LAPSES =
+                Map.of(1, "has expired", 2, "is suspended", 3, "was revoked", 4, "has ended");
 
         static Description read(Input in) throws Malformed {
             Info info = Info.read(in);
@@ -100,7 +108,8 @@ final class Answers {
             List<Dataset> datasets = new ArrayList<>(count);
             for (int i = 0; i < count; i++) datasets.add(dataset(in));
             boolean hasMore = in.bool();
-            if (in.isAtEnd()) return new Description(info, datasets, hasMore, List.of(), false);
+            if (count == 0) return new Description(info, datasets, hasMore, List.of(), false, lapse(in));
+            if (in.isAtEnd()) return new Description(info, datasets, hasMore, List.of(), false, null);
             List<PausedField> paused = List.of();
             Map<Long, List<Integer>> writeOnly = Map.of();
             Map<Long, Summary> summaries = Map.of();
@@ -117,7 +126,16 @@ final class Answers {
                 datasets.set(i, marked(datasets.get(i), fields, summaries.getOrDefault(number, Summary.NONE)));
             }
             boolean hasPause = summaries.values().stream().anyMatch(Summary::hasPause);
-            return new Description(info, datasets, hasMore, paused, hasPause);
+            return new Description(info, datasets, hasMore, paused, hasPause, null);
+        }
+
+        private static String lapse(Input in) {
+            try {
+                in.skip(EMPTY_LISTS_BYTES);
+                return LAPSES.get(in.u8());
+            } catch (Malformed e) {
+                return null;
+            }
         }
 
         private static Dataset dataset(Input in) throws Malformed {

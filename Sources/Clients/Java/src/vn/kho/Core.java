@@ -66,6 +66,10 @@ final class Core {
     /** Asks what the dataset looks like now. Throws {@link KhoException.Denied} if the caller sees nothing of it. */
     Known describe(String token, Context context, String code, Attempt attempt) {
         Answers.Description answer = describe(token, context, code, 0, attempt);
+        if (answer.lapse() != null) {
+            String why = "the caller's agreement for dataset " + code + " " + answer.lapse();
+            throw attempt.verdict(KhoException.denied(why));
+        }
         if (answer.datasets().isEmpty()) {
             throw attempt.verdict(KhoException.denied("there is no dataset " + code
                     + ", or the caller sees nothing of it; describe() lists the datasets that it sees"));

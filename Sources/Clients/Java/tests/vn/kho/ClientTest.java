@@ -330,6 +330,25 @@ public final class ClientTest {
     }
 
     @Case
+    void anAgreementOutOfForceIsNamed() throws Exception {
+        ScriptedNode node = node("node");
+        node.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.DESCRIBE.number) return false;
+            peer.send(Opcode.DESCRIPTION, frame.stream, peer.info().u16(0).bool(false).raw(new byte[12]).u8(2));
+            return true;
+        };
+        KhoException e = fails(KhoException.Denied.class, () -> client(node).get("d", "k"));
+        check(e.getMessage().contains("the caller's agreement for dataset d is suspended"), e.toString());
+    }
+
+    @Case
+    void aLongPurposeIsCutAndALongCaseRefused() {
+        check(new Context(-1, "ệ".repeat(67), "", "").purpose().equals("ệ".repeat(66)), "whole letters");
+        check(new Context(-1, "x".repeat(201), "", "").purpose().length() == 200, "200 bytes");
+        fails(KhoException.class, () -> new Context(-1, "", "x".repeat(201), ""));
+    }
+
+    @Case
     void aBrokenAnswerIsNoRecord() throws Exception {
         ScriptedNode node = node("node");
         node.script = (peer, frame) -> {
