@@ -1,6 +1,9 @@
 import Core
 import Harness
 import Testing
+import Wire
+
+@testable import HTTPGateway
 
 /// What a caller gets whose agreement is out of force.
 extension ChangesTests {
@@ -13,6 +16,11 @@ extension ChangesTests {
         ("POST", "/records.ndjson", "{}"), ("GET", "/changes", ""), ("PUT", "/records/1", #"{"fields":{}}"#),
         ("PATCH", "/records/none", #"{"fields":{}}"#), ("DELETE", "/records/1", ""), ("POST", "/files", ""),
     ]
+
+    @Test func ofTheRefusalsOfAnUnseenDatasetOnlyTheseLogItsCode() {
+        for lapse in AgreementLapse.allCases { #expect(Problem.lapsed(lapse).isLapse) }
+        for other in [Problem(.denied), .noDataset] { #expect(!other.isLapse) }
+    }
 
     @Test func anAgreementOutOfForceGivesOne403ForEveryRequestAndKey() async throws {
         let register = try Register("lapsed", terms: "actions: [get, scan, count, watch, write]")

@@ -167,7 +167,8 @@ extension ClientTests {
                 isInvalid(
                     await failure { () async throws(KhoError) in
                         try await client.get(
-                            key("a"), from: dataset, ReadOptions(context: RequestContext(caseNumber: String(repeating: "x", count: 201))))
+                            key("a"), from: dataset,
+                            ReadOptions(context: RequestContext(caseNumber: String(repeating: "x", count: 201))))
                     }))
             #expect(
                 isInvalid(

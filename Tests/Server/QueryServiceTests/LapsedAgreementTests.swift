@@ -3,6 +3,7 @@ import Core
 import KhoClient
 import Records
 import Store
+import TestTLS
 import Testing
 import Wire
 
@@ -38,9 +39,16 @@ import Wire
             #expect(try await lapse(of: client) == nil)
             try await world.change(.agreement, ["code": "b"], .suspend)
             #expect(try await lapse(of: client) == .suspended)
-            try await world.change(.agreement, ["code": "b", "state": "ended"])
+            try await agree("short", ["until": Self.past], in: world)
+            #expect(try await lapse(of: client) == .suspended)
+            try await world.change(.agreement, ["code": "short"], .suspend)
+            try await world.change(.agreement, ["code": "b"], .approve)
+            try await world.change(.agreement, ["code": "b", "until": Self.past])
+            #expect(try await lapse(of: client) == .expired)
+            try await agree("last", in: world)
+            try await world.change(.agreement, ["code": "last", "state": "ended"])
             #expect(try await lapse(of: client) == .ended)
-            try await world.change(.agreement, ["code": "b"], .revoke)
+            try await world.change(.agreement, ["code": "last"], .revoke)
             try await agree("c", ["state": "proposed"], in: world)
             #expect(try await lapse(of: client) == .revoked)
 
@@ -81,9 +89,18 @@ import Wire
                     for verb: CatalogueChange.Verb in [.suspend, .revoke] {
                         try await agree("draft-\(verb)", ["dataset": "mat", "state": "proposed"], in: world)
                         try await world.change(.agreement, ["code": .string("draft-\(verb)")], verb)
+                        try await agree("early-\(verb)", ["dataset": "mat", "from": "2998-01-01T00:00:00Z"], in: world)
+                        try await world.change(.agreement, ["code": .string("early-\(verb)")], verb)
                     }
                     try await agree("later", ["dataset": "mat", "from": "2999-01-01T00:00:00Z"], in: world)
                     try await agree("other", ["dataset": "mat", "consumer": "tax/sys", "until": Self.past], in: world)
+                }
+                // Nor is anything told when the terms of the agreements that were stopped early would begin.
+                let catalogue = try world.store.withReadView { view throws(StoreError) in view.catalogue }
+                if let hidden = catalogue.dataset(code: "mat") {
+                    let nobody = try #require(catalogue.principal(path: "nobody/sys"))
+                    let time = try #require(catalogue.agreement(code: "early-revoke")?.from)
+                    #expect(AgreementLapse(of: nobody.id, in: hidden.id, catalogue, at: time) == nil)
                 }
                 let raw = try await RawClient(world, as: "nobody")
                 defer { raw.close() }

@@ -79,7 +79,7 @@ package struct WebRequest: Sendable {
     }
 
     /// The request's end user and purpose, from the header fields `Kho-Purpose`, `Kho-Case` and `Kho-End-User`, in
-    /// which everything but ASCII is escaped as in URLs. A purpose may have any length: the client cuts it.
+    /// which everything but ASCII is escaped as in URLs. The client cuts a long purpose.
     package func context() throws(Problem) -> RequestContext {
         // Most requests have none of them, and a search reads each field.
         guard headers.contains(where: { $0.name.utf8.count >= 8 && $0.name.lowercasedHasPrefix("kho-") }) else {

@@ -146,4 +146,7 @@ extension Problem {
         case .ended: denied.saying("your agreement for this dataset has ended: ask the dataset's owner")
         }
     }
+
+    /// Whether it is one of these answers. Its caller has then seen the dataset.
+    var isLapse: Bool { status == .forbidden && AgreementLapse.allCases.contains { self == .lapsed($0) } }
 }

@@ -69,7 +69,7 @@ package final class WebService: Responder {
                 return response
             } catch {
                 var response = refuse(await blamed(ignoresToken ? IgnoredToken.explained(error) : error))
-                if caller.knows(route.dataset) { response.note.dataset = route.dataset }
+                if caller.knows(route.dataset) || error.isLapse { response.note.dataset = route.dataset }
                 response.note.principal = caller.principal
                 response.note.leaveOut(wait: wait, since: request.began)
                 return response

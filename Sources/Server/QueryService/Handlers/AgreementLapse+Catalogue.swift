@@ -3,23 +3,36 @@ import Core
 import Wire
 
 extension AgreementLapse {
-    /// The state of the newest agreement that was once approved, for a principal without any right to the dataset.
-    ///
-    /// Nil if it has none whose term has begun: a draft or a refused proposal must not tell that the dataset exists.
-    /// Costs one pass over the agreements, and reads no record.
+    /// What a principal without any right to the dataset is told: a suspension, which can be lifted, or else the state
+    /// of its newest agreement. Nil if it never had a right. Costs one pass over the agreements, and reads no record.
     init?(of principal: PrincipalID, in dataset: DatasetID, _ catalogue: Catalogue, at time: LogTime) {
         // An agreement with an agency gives its gateways and administrators nothing.
         guard let principal = catalogue.principal(principal), principal.role == .consumer else { return nil }
-        let newest = catalogue.agreements(of: principal, about: dataset).last { agreement in
-            agreement.wasApproved && (agreement.from ?? time) <= time
+        let all = catalogue.agreements(of: principal, about: dataset).compactMap { AgreementLapse(of: $0, at: time) }
+        guard let newest = all.last else { return nil }
+        self = all.contains(.suspended) ? .suspended : newest
+    }
+
+    /// The state of an agreement that grants nothing now. Nil if it never did: a draft, a refused proposal or a term
+    /// that was never reached must not tell that the dataset exists.
+    private init?(of agreement: Agreement, at time: LogTime) {
+        let stoppedAt: LogTime?
+        switch agreement.state {
+        case .proposed: return nil
+        case .approved:
+            // Its end is not compared with `time`, since the clocks end a term too while the log's time lags.
+            self = .expired
+            stoppedAt = nil
+        case .suspended:
+            self = agreement.until.map { $0 <= time } == true ? .expired : .suspended
+            stoppedAt = agreement.suspended?.time
+        case .revoked:
+            self = .revoked
+            stoppedAt = agreement.decided?.time
+        case .ended:
+            self = .ended
+            stoppedAt = nil
         }
-        switch newest?.state {
-        // Its end is not compared with `time`, since the clocks end a term too while the log's time lags.
-        case .approved?: self = .expired
-        case .suspended?: self = .suspended
-        case .revoked?: self = .revoked
-        case .ended?: self = .ended
-        case .proposed?, nil: return nil
-        }
+        guard agreement.wasApproved, (agreement.from ?? .zero) <= (stoppedAt ?? time) else { return nil }
     }
 }
