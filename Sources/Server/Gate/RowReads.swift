@@ -55,11 +55,12 @@ extension GatedRead {
     }
 
     /// Sends the rows as a SCAN_BATCH, and empties the batch. Unless the scan is complete, `next` is sealed as its
-    /// token.
+    /// token, which is returned.
+    @discardableResult
     package func send(
         _ batch: RowBatch, for message: Scan, progress: ScanProgress, next: ReadView.Start, info: ReplyInfo,
         through plan: AccessPlan, _ view: borrowing ReadView
-    ) throws(ReadRefusal) {
+    ) throws(ReadRefusal) -> [UInt8] {
         try batch.check(belongsTo: request)
         let token: [UInt8] = progress == .complete ? [] : message.paging.token(for: next, plan, view)
         let start: Int = outbox.frames.beginFrame(.scanBatch, stream: stream)
@@ -73,6 +74,7 @@ extension GatedRead {
         batch.removeAll()
         try endFrame(at: start, batch.receipt)
         if progress != .more, batch.isLogged { outbox.errorTickets[stream] = nil }
+        return token
     }
 
     // MARK: WATCH

@@ -71,7 +71,7 @@ struct ScanHandler {
         }
     }
 
-    /// Takes a step of a batch whose order no index serves. Time does not end such a batch: the next one would have to
+    /// Takes a step of a batch whose order no index serves. Time does not end such a batch: the next one may have to
     /// read everything again.
     @inline(never)
     private func sort(
@@ -83,8 +83,7 @@ struct ScanHandler {
             return exchange.retryAfterBarrier()
         }
         let (start, began) = (scan.partial?.start ?? scan.position, scan.partial?.began ?? stepBegan)
-        let rows: Int = scan.limits(exchange).rows - scan.batch.count
-        let sort: BatchSort = scan.sort.batch ?? BatchSort(rows: rows, recordsMax: exchange.settings.sortedRecords)
+        let sort: BatchSort = scan.sort.batch ?? nextSort(step.plan)
         (scan.sort.batch, search.sort) = (sort, sort)
         let isFull: Bool = try fill(by: &search, view).isFull
         scan.sort.milliseconds += MonotonicTime.now().milliseconds(since: stepBegan)
@@ -98,7 +97,16 @@ struct ScanHandler {
         try exchange.gate.checkProgress(of: scan.batch)
         guard isFull || sort.isDrained else { return continueBatch(from: start, began: began, step.plan, view) }
         let info: ReplyInfo = exchange.info(view, step.plan.schema.version, with: scan.partial?.basis)
-        try scan.send(isComplete: sort.isAtEnd && scan.batch.omission == nil, info, step.plan, exchange, view)
+        if scan.batch.omission != nil { sort.takeBack() }
+        try scan.send(isComplete: sort.isAtEnd, info, step.plan, exchange, view)
+    }
+
+    /// The sort for the rest of the batch. That of a whole batch after the first may serve several.
+    private func nextSort(_ plan: AccessPlan) -> BatchSort {
+        let (rows, recordsMax) = (scan.limits(exchange).rows - scan.batch.count, exchange.settings.sortedRecords)
+        guard scan.partial == nil, !scan.token.isEmpty else { return BatchSort(rows: rows, recordsMax: recordsMax) }
+        return exchange.loop.keptSorts.sort(
+            after: scan.token, rows: rows, rights: plan.rights, recordsMax: recordsMax, at: exchange.settings.clock())
     }
 
     /// Ends a scan like its token when `fold()` has changed its meaning. One that has sent nothing begins again.

@@ -45,6 +45,8 @@ final class ScanState {
     /// Records that may still be sent; nil for no limit.
     private var remaining: Int?
     var position: ReadView.Start = .at([])
+    /// The token after which the next batch begins; empty at the beginning.
+    private(set) var token: [UInt8]
     /// The folding by which `position` was found; nil before the first step.
     private(set) var folding: Folding?
     var partial: PartialBatch?
@@ -62,6 +64,7 @@ final class ScanState {
         uncounted = message.token.isEmpty ? ReadCounts(requests: 1, downloads: isDownload ? 1 : 0) : ReadCounts()
         self.message = message
         self.caller = caller
+        token = message.token
         credit = Int(message.credit)
         remaining = message.limit == 0 ? nil : Int(message.limit)
     }
@@ -107,10 +110,13 @@ final class ScanState {
         isComplete: Bool, _ info: ReplyInfo, _ plan: AccessPlan, _ exchange: borrowing Exchange,
         _ view: borrowing ReadView
     ) throws(ReadRefusal) {
+        let sorted: BatchSort? = sort.batch
         plan.counts += completeBatch()
         mustBeNewest = exchange.basis.isNewest
         let progress: ScanProgress = isComplete ? .complete : remaining == 0 ? .paused : .more
-        try exchange.gate.send(batch, for: message, progress: progress, next: position, info: info, through: plan, view)
+        token = try exchange.gate.send(
+            batch, for: message, progress: progress, next: position, info: info, through: plan, view)
+        if let sorted { exchange.loop.keptSorts.keep(sorted, until: token, at: exchange.settings.clock()) }
         exchange.loop.requestMetrics.scans.add(nanoseconds: MonotonicTime.now().nanoseconds(since: askedAt))
         if progress == .more { exchange.connection.continueScan(exchange.stream) } else { exchange.finish() }
     }

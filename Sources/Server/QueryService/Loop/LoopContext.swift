@@ -31,6 +31,7 @@ final class LoopContext: @unchecked Sendable {
     @exclusivity(unchecked) private(set) var isOutOfService: Bool = false
     var queryMetrics: QueryMetrics = QueryMetrics()
     var keptViews: KeptViews = KeptViews()
+    var keptSorts: KeptSorts = KeptSorts()
 
     init(
         eventLoop: any EventLoop, replica: Replica, store: StateStore, settings: QuerySettings, gate: DisclosureGate,

@@ -2,8 +2,8 @@ import Access
 import Core
 import Records
 
-/// One batch of an ordered scan that no index serves. Its steps read the whole selection and keep the first positions.
-/// Then they read those records again, since the snapshots have changed meanwhile.
+/// The next records of an ordered scan that no index serves, for one batch or several. Its steps read the whole
+/// selection and keep the first positions. Then they read those records again, since the snapshots have changed.
 ///
 /// Positions are an index's, so the next batch may use one. Owned by its scan, which drops it when rights change.
 package final class BatchSort {
@@ -20,15 +20,21 @@ package final class BatchSort {
     /// The kept positions whose records were read again.
     private var taken: Int = 0
 
-    /// - Parameter rows: that the batch takes, at least 1.
+    /// - Parameter rows: that it selects, at least 1.
     package init(rows: Int, recordsMax: Int = Limits.sortedRecords) { (self.rows, recordsLeft) = (rows, recordsMax) }
 
     /// Whether a part of the selection is still unread.
     package var isSelecting: Bool { nextKey != nil }
-    /// Whether all of the batch's records were handed out.
+    /// Whether all of its records were handed out.
     package var isDrained: Bool { !isSelecting && taken == kept?.entries.count }
     /// Whether no record follows those that were handed out.
     package var isAtEnd: Bool { isDrained && kept?.isCut == false }
+
+    /// Whether it has the positions for a further batch of so many rows, or all that are left.
+    package func serves(rows: Int) -> Bool { kept.map { !$0.isCut || $0.entries.count - taken >= rows } ?? false }
+
+    /// Has the last record handed out again, since its batch has left it out.
+    package func takeBack() { taken -= 1 }
 
     /// A step of `ReadView.find`. It has no `lastKey` while it selects, and after a refusal.
     func step(
