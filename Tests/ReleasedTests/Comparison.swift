@@ -56,6 +56,10 @@ enum Comparison: String {
         where self == .among && path.hasSuffix(".File.properties.lists.pattern")
             && new == old.dropLast(2) + "|comma|semicolon|bar)$":
             return []
+        // The downloads of a sorted page lost its order.
+        case (.string(let old), .string(let new))
+        where self == .among && old.hasPrefix("/v1/datasets/") && new.hasPrefix(old + "&amp;order="):
+            return []
         case (.null, _) where self == .kinds, (_, .null) where self == .kinds: return []
         default:
             let isKept = self == .kinds ? Self.kind(old) == Self.kind(new) : old == new

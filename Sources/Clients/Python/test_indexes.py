@@ -46,6 +46,11 @@ class Indexes(Scripted):
         self.assertRaisesRegex(kho.KhoError, "KHO-1010 node n1", self.client.count_by, "d", "name")
         self.assertEqual(self.script, [lose])
 
+    def test_an_older_node_is_not_asked_for_the_alphabet(self):
+        self.features, self.script = kho._FEATURES & ~kho._FEATURE_ALPHABET, [lose]
+        self.assertRaisesRegex(kho.KhoError, "KHO-1010 .*alphabet", list, self.client.scan("d", order="VI (name) DESC"))
+        self.assertEqual(self.script, [lose])
+
     def test_a_refused_filter_says_what_an_older_node_lacks(self):
         refusal = struct.pack(">HBBIHHBI", 3003, 6, 0, 0, 0xFFFF, 0, 0, 5) + bytes(8)
         self.features, self.script = kho._FEATURES & ~kho._FEATURE_QUESTIONS, [lambda _: (kho._ERROR, refusal)] * 2

@@ -106,6 +106,7 @@ extension OpenAPIDocument {
         let text: Document = ["type": "string"]
         let file: Document = [
             "where": text, "prefix": Self.partOfKey, "after": Self.partOfKey, "fields": Self.fieldNames,
+            "order": Self.column,
         ]
         let csv = Document.object((file.members ?? []) + Self.dialect.map { Document.Member($0.name, $0.schema) })
         var count: [Document.Member] = [.init("where", text), .init("prefix", Self.partOfKey)]
@@ -261,8 +262,10 @@ extension OpenAPIDocument {
         "after", "Only keys after this one; with order, the token that `next` of the page before has", keyOrToken)
     private static let column: Document = ["type": "string", "maxLength": .int(Int64(Limits.nameBytes))]
     private static let order = parameter(
-        "order", "A field or the key: licence_date DESC, fold(owner). Over 100,000 records need an index: see `orders`",
+        "order",
+        "A field or the key: licence_date DESC, fold(owner), or vi(owner) for the Vietnamese alphabet. "
+            + "Over 100,000 records need an index: see `orders`",
         column)
-    private static let selection = [condition, prefix, chosen, after]
+    private static let selection = [condition, prefix, chosen, after, order]
     private static let limit = parameter("limit", "Records at most", most)
 }

@@ -33,7 +33,9 @@ package struct IndexPlanner {
 
     /// The narrowest permitted ranges of the index.
     package func path(through index: IndexDefinition) -> Result<IndexPath, IndexPath.Obstacle> {
-        if let order = query.order, index.columns.last != order.column { return .failure(.otherOrder) }
+        if let order = query.order, order.isAlphabetical || index.columns.last != order.column {
+            return .failure(.otherOrder)
+        }
         var arranged = FieldMask.none
         if let field = query.arrangedBy { arranged.insert(field) }
         var needed = filter.neededFields.subtracting(alwaysShown)

@@ -8,6 +8,8 @@ package struct Query: Sendable {
     package struct Order: Sendable {
         package let column: Column
         package let isDescending: Bool
+        /// Whether the column's texts are ordered by `Alphabet`, which no index does.
+        package var isAlphabetical: Bool = false
 
         /// Whether the column is the key, which then descends. Ascending keys need no order.
         package var isByKey: Bool { column.field == KeyColumn.id }
@@ -90,6 +92,7 @@ package struct Query: Sendable {
     }
 
     private static let unknownField = "the dataset has no such field, or the caller does not see it"
+    private static let unfitForAlphabet: String = "only a string field can be ordered by the alphabet"
 
     private static func filter(_ text: String, _ plan: AccessPlan) throws(Failure) -> Condition {
         var isUnknownField = false
@@ -108,23 +111,24 @@ package struct Query: Sendable {
         }
     }
 
-    /// Parses `column`, `column ASC` or `column DESC`, the words in either case. Returns nil for ascending keys.
+    /// Resolves a `WrittenOrder`. Returns nil for ascending keys.
     private static func order(_ text: String, _ plan: AccessPlan) throws(Failure) -> Order? {
-        var words = Array(text.utf8).split(separator: 0x20)
-        let last = words.count > 1 ? words[words.count - 1].map { $0 | 0x20 } : []
-        let isDescending = last.elementsEqual("desc".utf8)
-        if isDescending || last.elementsEqual("asc".utf8) { words.removeLast() }
-        let (name, isFolded) = Column.parts(of: String(decoding: Array(words.joined(separator: [0x20])), as: UTF8.self))
+        let written = WrittenOrder(text)
+        let (name, isFolded, isDescending) = (written.name, written.isFolded, written.isDescending)
         guard let field = plan.schema.field(named: name) else {
             guard KeyColumn.resolve(name, keyName: plan.keyName, beside: plan.withoutPauses.schema) != nil else {
                 throw Failure(
                     message: "the order names a field that the dataset lacks, or that the caller does not see")
             }
             guard !isFolded else { throw Failure(message: "an order cannot fold the key") }
+            guard !written.isAlphabetical else { throw Failure(message: unfitForAlphabet) }
             return isDescending ? Order(column: Column(KeyColumn.id), isDescending: true) : nil
         }
         guard !isFolded || field.kind == .string else { throw Failure(message: "only a string can be folded") }
-        return Order(column: Column(field.id, folding: isFolded ? plan.folding : nil), isDescending: isDescending)
+        guard !written.isAlphabetical || field.kind == .string else { throw Failure(message: unfitForAlphabet) }
+        return Order(
+            column: Column(field.id, folding: isFolded ? plan.folding : nil), isDescending: isDescending,
+            isAlphabetical: written.isAlphabetical)
     }
 }
 

@@ -43,7 +43,10 @@ package struct QueryShape: Equatable, Sendable {
             if let one = grant.condition.map({ shape($0.root) }), !conditions.contains(one) { conditions.append(one) }
         }
         if !conditions.isEmpty { text += " UNDER " + conditions.joined(separator: " OR ") }
-        if let column = query.order?.column { text += " ORDER BY " + column.text(name(column.field)) }
+        if let order = query.order {
+            let column = order.column.text(name(order.column.field))
+            text += " ORDER BY " + (order.isAlphabetical ? WrittenOrder.alphabetical(column) : column)
+        }
         if let group = query.group { text += " GROUP BY " + name(group) }
         (self.dataset, self.text) = (dataset.code, text)
     }

@@ -31,16 +31,23 @@ package struct Column: Hashable, Sendable {
 
     /// The field's name in `name` or `fold(name)`, whatever blanks are around the parts and in either case of `fold`.
     package static func parts(of text: String) -> (name: String, isFolded: Bool) {
-        func trimmed(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
-            var bytes = bytes.drop { $0 == 0x20 }
-            while bytes.last == 0x20 { bytes.removeLast() }
-            return bytes
-        }
+        if let name = argument(of: "fold", in: text) { return (name, true) }
+        return (String(decoding: trimmed(Array(text.utf8)[...]), as: UTF8.self), false)
+    }
+
+    /// The name in `function(name)`; nil for another text.
+    static func argument(of function: String, in text: String) -> String? {
         let whole = trimmed(Array(text.utf8)[...])
-        let rest = trimmed(whole.dropFirst(4))
-        guard whole.prefix(4).map({ $0 | 0x20 }).elementsEqual("fold".utf8), rest.first == UInt8(ascii: "("),
-            rest.last == UInt8(ascii: ")")
-        else { return (String(decoding: whole, as: UTF8.self), false) }
-        return (String(decoding: trimmed(rest.dropFirst().dropLast()), as: UTF8.self), true)
+        let rest = trimmed(whole.dropFirst(function.utf8.count))
+        guard whole.prefix(function.utf8.count).map({ $0 | 0x20 }).elementsEqual(function.utf8),
+            rest.first == UInt8(ascii: "("), rest.last == UInt8(ascii: ")")
+        else { return nil }
+        return String(decoding: trimmed(rest.dropFirst().dropLast()), as: UTF8.self)
+    }
+
+    private static func trimmed(_ bytes: ArraySlice<UInt8>) -> ArraySlice<UInt8> {
+        var bytes = bytes.drop { $0 == 0x20 }
+        while bytes.last == 0x20 { bytes.removeLast() }
+        return bytes
     }
 }

@@ -41,16 +41,7 @@ package enum Fold {
         let count: Int = text.count
         var (offset, hasBegun, owesBlank): (Int, Bool, Bool) = (0, false, false)
         while offset < count {
-            var value = UInt32(text[offset])
-            offset &+= 1
-            if value >= 0xC0 {
-                let end: Int = min(count, offset &+ (value < 0xE0 ? 1 : value < 0xF0 ? 2 : 3))
-                value &= value < 0xE0 ? 0x1F : 0x0F
-                while offset < end {
-                    value = value &<< 6 | UInt32(text[offset] & 0x3F)
-                    offset &+= 1
-                }
-            }
+            let value: UInt32 = codePoint(in: text, at: &offset)
             var bytes: UInt32 = value < tableEnd ? table[Int(value)] : packed(value, by: folding)
             if bytes == 0x20 {
                 owesBlank = hasBegun
@@ -63,6 +54,22 @@ package enum Fold {
                 } while bytes != 0
             }
         }
+    }
+
+    /// Decodes the character at an offset of valid UTF-8, and moves the offset past it.
+    @inline(__always)
+    static func codePoint(in text: UnsafeRawBufferPointer, at offset: inout Int) -> UInt32 {
+        var value = UInt32(text[offset])
+        offset &+= 1
+        if value >= 0xC0 {
+            let end: Int = min(text.count, offset &+ (value < 0xE0 ? 1 : value < 0xF0 ? 2 : 3))
+            value &= value < 0xE0 ? 0x1F : 0x0F
+            while offset < end {
+                value = value &<< 6 | UInt32(text[offset] & 0x3F)
+                offset &+= 1
+            }
+        }
+        return value
     }
 
     /// The tables end after the Vietnamese letters and the common dashes and quotation marks.

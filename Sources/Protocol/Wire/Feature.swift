@@ -8,6 +8,8 @@ package enum Feature {
     package static let erasure: UInt64 = 4
     /// `CONTAINS WORDS`, `BETWEEN` and the key in filters, orders without an index, and groups without a code list.
     package static let questions: UInt64 = 8
+    /// The order `vi(field)`.
+    package static let alphabet: UInt64 = 16
     /// All features that this build knows.
-    package static let all = watch | orderAndGroups | erasure | questions
+    package static let all = watch | orderAndGroups | erasure | questions | alphabet
 }

@@ -79,8 +79,8 @@ struct DemoWeb {
             expected: "the page of \(DemoCatalogue.units), found \(page?.text ?? "nothing")")
         let selection = "/datasets/\(DemoCatalogue.units)/records?q=bac&f.level=province&sort=name"
         let table = Self.ask(open, selection)?.text ?? "nothing"
-        // By their keys, Bắc Kạn would be the first and Bạc Liêu the last.
-        let names = ["Bắc Giang", "Bắc Kạn", "Bạc Liêu", "Bắc Ninh"]
+        // By their keys, Bắc Kạn would be the first and Bạc Liêu the last. In the alphabet, a precedes ă.
+        let names = ["Bạc Liêu", "Bắc Giang", "Bắc Kạn", "Bắc Ninh"]
         let positions = names.compactMap { table.firstRange(of: $0)?.lowerBound }
         try report.check(
             "its pages search, filter and sort: \(open.url)\(selection)",

@@ -72,10 +72,12 @@ def schools() -> list[tuple[object, ...]]:
     return rows
 
 
-def folded(text: str) -> str:
-    """The text as Kho sorts it."""
-    letters = unicodedata.normalize("NFD", text.lower().replace("đ", "d"))
-    return re.sub(r"\W+", " ", "".join(letter for letter in letters if not unicodedata.combining(letter)))
+def alphabetical(text: str) -> tuple[list[int], list[int]]:
+    """A key for the Vietnamese alphabet: the letters, then their tones."""
+    order, tones = " ’0123456789aăâbcdđeêfghijklmnoôơpqrstuưvwxyz", "\u0300\u0309\u0303\u0301\u0323"
+    parts = [unicodedata.normalize("NFD", letter) for letter in text.lower()]
+    letters = [unicodedata.normalize("NFC", re.sub(f"[{tones}]", "", part)) for part in parts]
+    return [order.index(letter) for letter in letters], [max(map(tones.find, part)) for part in parts]
 
 
 class Site:
@@ -217,7 +219,8 @@ def compare_orders(kho: Kho, datasette: Datasette) -> None:
             total, expected = datasette.rows(column)
             if column in ("ten", "cap", "xa"):
                 # Datasette sorts by bytes, and so puts Đồng Kỳ after Yên Thế.
-                expected = sorted((str(row[index] or "") for row in schools()), key=folded, reverse=descends)[:100]
+                texts = [str(row[index] or "") for row in schools()]
+                expected = sorted(texts, key=alphabetical, reverse=descends)[:100]
             kho.begin()
             kho.sort(column, descends)
             check(f"sort {'-' if descends else ''}{column}", kho.rows(column), (total, expected))

@@ -85,6 +85,18 @@ extension ClientTests {
             await node.stop()
         }
 
+        @Test func anOlderNodeIsNotAskedForTheAlphabet() async throws {
+            let node = try await ScriptedNode.start(.init(features: Feature.all & ~Feature.alphabet))
+            let client = try client(node)
+            let error = await #expect(throws: KhoError.self) {
+                for try await _ in client.scan(dataset, order: "VI (name) DESC") {}
+            }
+            #expect(error?.description.contains(/^KHO-1010.*truy-van-1.*alphabet: upgrade/) == true)
+            #expect(node.seen.isEmpty)
+            client.close()
+            await node.stop()
+        }
+
         @Test(arguments: [Feature.all, Feature.all & ~Feature.questions])
         func aRefusedFilterSaysWhatAnOlderNodeLacks(_ features: UInt64) async throws {
             var behaviour: ScriptedNode.Behaviour = .init(features: features)

@@ -37,7 +37,7 @@ import Wire
         let stat = try await Asker(world, as: "stat")
         let unknown = try await failure { try await stat.page(order: "nothing") }
         #expect(unknown?.code == .invalidCondition)
-        for order in ["owner", "fold(owner) DESC", "fold(capital)", "name sideways", " ", "DESC"] {
+        for order in ["owner", "fold(owner) DESC", "vi(owner)", "fold(capital)", "name sideways", " ", "DESC"] {
             #expect(try await failure { try await stat.page(order: order) } == unknown)
         }
         let unknownGroup = try await failure { try await stat.count(by: "nothing") }

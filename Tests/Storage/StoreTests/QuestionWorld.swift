@@ -257,6 +257,11 @@ final class QuestionWorld {
         let positions = try zip(answer.keys, answer.records).map { key, bytes in
             var position: [UInt8] = []
             IndexKey.append(order.column, of: try RecordView(bytes.span.bytes), to: &position)
+            if order.isAlphabetical,
+                case .string(let text)? = try Record(decoding: bytes, key: Array(key.utf8))[order.column.field]
+            {
+                position = [1] + Alphabet.key(of: text)
+            }
             return position + key.utf8
         }
         var places = positions.indices.sorted { positions[$0].lexicographicallyPrecedes(positions[$1]) }

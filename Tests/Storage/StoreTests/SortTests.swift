@@ -45,7 +45,8 @@ import Testing
             let questions: [Asked] = (0..<24).compactMap { _ in
                 var asked: Asked = draws.asked()
                 (asked.action, asked.group) = (.scan, "")
-                asked.order = world.pick(QuestionWorld.names + ["fold(name)", "key"]) + world.pick(["", " DESC"])
+                asked.order = world.pick(QuestionWorld.names + ["fold(name)", "vi(name)", "key"])
+                asked.order += world.pick(["", " DESC"])
                 return world.question(asked, plan)?.order == nil ? nil : asked
             }
             func outcomes() throws -> [SortedQuestion.Outcome] {

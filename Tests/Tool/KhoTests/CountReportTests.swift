@@ -46,6 +46,6 @@ import Testing
         #expect(CountCommand.nameField(of: list) == nil)
     }
 
-    @Test(arguments: ["name", " name  desc", "name ASC", "fold(name) DESC", "FOLD ( name )"])
-    func anOrderNamesItsField(_ order: String) { #expect(Column.fieldName(inOrder: order) == "name") }
+    @Test(arguments: ["name", " name  desc", "name ASC", "fold(name) DESC", "FOLD ( name )", "VI ( name ) desc"])
+    func anOrderNamesItsField(_ order: String) { #expect(WrittenOrder(order).name == "name") }
 }

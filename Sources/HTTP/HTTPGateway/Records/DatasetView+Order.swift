@@ -7,7 +7,7 @@ extension DatasetView {
     /// Throws unless the order is empty or names a field or the key. The node judges the rest.
     func check(order: String) throws(Problem) {
         guard !order.isEmpty else { return }
-        let name = Records.Column.fieldName(inOrder: order)
+        let name = WrittenOrder(order).name
         guard description.schema.field(named: name) == nil, name != keyColumn else { return }
         throw pause(ofField: name)
             ?? Problem(.invalidCondition, detail: "order: \(unknown(field: name)); \(Self.orderForm)")
@@ -18,9 +18,10 @@ extension DatasetView {
     /// Whether a node may have to sort each batch of this order.
     func maySort(by order: String) -> Bool {
         guard !order.isEmpty else { return false }
-        let (name, isFolded, isDescending) = Records.Column.parts(ofOrder: order)
-        guard let field = description.schema.field(named: name) else { return isDescending }
-        return description.summary?.orders.contains(Records.Column(field.id, isFolded: isFolded).text(name)) != true
+        let written = WrittenOrder(order)
+        guard let field = description.schema.field(named: written.name) else { return written.isDescending }
+        let column = Records.Column(field.id, isFolded: written.isFolded).text(written.name)
+        return written.isAlphabetical || description.summary?.orders.contains(column) != true
     }
 
     /// Throws unless the name is empty or that of a field by which the caller can count.
@@ -43,7 +44,8 @@ extension DatasetView {
     func explained(_ problem: Problem, _ error: KhoError, of query: PageQuery) -> Problem {
         var problem = explained(problem, filter: query.condition)
         guard !query.order.isEmpty, problem.detail == nil else { return problem }
-        let kind: ValueKind? = description.schema.field(named: Records.Column.fieldName(inOrder: query.order))?.kind
+        let written = WrittenOrder(query.order)
+        let kind: ValueKind? = description.schema.field(named: written.name)?.kind
         switch problem.number {
         case WireError.noIndex.number where kind == .bytes || kind == .list:
             problem.detail = "bytes and lists have no order; order by another field"
@@ -51,7 +53,7 @@ extension DatasetView {
             let orders = (description.summary?.orders ?? []).joined(separator: ", ")
             let advice: String =
                 (orders.isEmpty ? "leave out order" : "order by one of \(orders)")
-                + "; a new index serves only when it is built"
+                + (written.isAlphabetical ? "; no index serves vi()" : "; a new index serves only when it is built")
             problem.detail =
                 (error.reason.map { "\($0); " } ?? "") + advice
         case ErrorCode.invalidToken.rawValue: return .wrongPageToken
@@ -62,7 +64,7 @@ extension DatasetView {
     }
 
     private static let orderForm =
-        "order is one field, fold(field) of a string, or the key, and may end in DESC"
+        "order is one field, vi(field) or fold(field) of a string, or the key, and may end in DESC"
 }
 
 extension KhoError {

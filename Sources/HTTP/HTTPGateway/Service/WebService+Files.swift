@@ -8,7 +8,7 @@ extension WebService {
     func file(
         _ code: String, _ kind: Route.FileKind, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> WebResponse {
-        let known = ["where", "prefix", "fields", "after"] + (kind == .csv ? ["bom", "separator"] : [])
+        let known = ["where", "prefix", "fields", "order", "after"] + (kind == .csv ? ["bom", "separator"] : [])
         let query = try PageQuery(request, known: known)
         let context = try request.context()
         let now = WallClock.now()
@@ -107,6 +107,7 @@ private struct FileDownload {
     ) async throws(Problem) -> (policy: LogIndex, value: FileDownload) {
         let dataset = view.description
         let asked = try query.fields.map { names throws(Problem) in try view.fields(named: names) }
+        try view.check(order: query.order)
         // A column that the caller may only write would hold nothing.
         let shown = asked ?? dataset.schema.fields.map(\.id).filter { !dataset.writeOnly.contains($0) }
         var fields: [FieldDefinition] = []
@@ -116,16 +117,16 @@ private struct FileDownload {
         let options = ReadOptions(fields: asked, consistency: caller.consistency, context: context)
         let selection = view.forNode(query.selection)
         var batches = CallerScan(
-            caller: caller, dataset: dataset.id, selection: selection, limit: 100, batchRecords: 100, options: options,
-            isDownload: isDownload)
+            caller: caller, dataset: dataset.id, selection: selection, order: query.order, limit: 100,
+            batchRecords: 100, options: options, token: try query.token(), isDownload: isDownload)
         let first: [ScanBatch.Row]
         do throws(KhoError) { first = try await batches.next() ?? [] } catch {
-            throw view.explained(caller.problem(error, view), filter: query.condition)
+            throw view.explained(caller.problem(error, view), error, of: query)
         }
         // The first records need a token that has not expired, and the others do not.
         let rest = CallerScan(
-            caller: caller.lasting, dataset: dataset.id, selection: selection, batchRecords: batchRecords,
-            options: options, token: batches.token, isDownload: true, hasBegun: true)
+            caller: caller.lasting, dataset: dataset.id, selection: selection, order: query.order,
+            batchRecords: batchRecords, options: options, token: batches.token, isDownload: true, hasBegun: true)
         let download = FileDownload(
             view: view, columns: RecordColumns(keyName: dataset.keyName, fields: fields), dialect: query.dialect,
             first: first, rest: batches.token.isEmpty ? nil : rest, disclosure: batches.info?.disclosure ?? 0)

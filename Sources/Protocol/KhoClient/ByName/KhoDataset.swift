@@ -80,7 +80,7 @@ public struct KhoDataset: Sendable {
 
     /// The records that `count` counts, in the order of their keys, read as they are asked for.
     ///
-    /// - Parameter order: one column in place of the key, as `licence_date DESC` or `fold(owner)`. Over 100,000
+    /// - Parameter order: one column in place of the key, as `licence_date DESC` or `vi(owner)`. Over 100,000
     ///   records need an index (`KhoError.isNoIndex`). Null is lowest. Records that withhold the field are left out.
     public func scan(
         prefix: String = "", from: String = "", to: String? = nil, where filter: String = "", order: String = "",

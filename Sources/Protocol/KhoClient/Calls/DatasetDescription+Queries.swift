@@ -26,17 +26,3 @@ extension [FieldDefinition] {
         return texts.first { $0.name.hasPrefix("ten_") || $0.name.hasSuffix("_name") } ?? texts.first
     }
 }
-
-extension Column {
-    /// The field's name in an order such as `licence_date DESC` or `fold(owner)`.
-    package static func fieldName(inOrder order: String) -> String { parts(ofOrder: order).name }
-
-    /// The parts of such an order.
-    package static func parts(ofOrder order: String) -> (name: String, isFolded: Bool, isDescending: Bool) {
-        var words = order.utf8.split(separator: UInt8(ascii: " ")).map { String(decoding: $0, as: UTF8.self) }
-        let last: String = words.count > 1 ? words[words.count - 1].lowercased() : ""
-        if last == "asc" || last == "desc" { words.removeLast() }
-        let (name, isFolded) = parts(of: words.joined(separator: " "))
-        return (name, isFolded, last == "desc")
-    }
-}

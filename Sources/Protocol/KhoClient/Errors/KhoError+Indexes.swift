@@ -1,3 +1,4 @@
+import Records
 import Wire
 
 extension KhoError {
@@ -21,6 +22,14 @@ extension KhoError {
 }
 
 extension Welcome {
+    /// Throws `UNSUPPORTED` for a node that does not know this order.
+    func require(order: String) throws(KhoError) {
+        try requireOrderAndGroups()
+        guard features & Feature.alphabet == 0, WrittenOrder(order).isAlphabetical else { return }
+        let detail = "node \(node) has version \(nodeVersion), which cannot order by the alphabet: upgrade the cluster"
+        throw .node(WireError(.unsupported, detail: detail))
+    }
+
     /// Throws `UNSUPPORTED` for a node without `Feature.orderAndGroups`, which would ignore an order or a group.
     func requireOrderAndGroups() throws(KhoError) {
         guard features & Feature.orderAndGroups == 0 else { return }

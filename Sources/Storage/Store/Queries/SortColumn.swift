@@ -2,8 +2,8 @@ import Access
 import Core
 import Records
 
-/// Makes the positions of an order from records: the column as an index has it, then the key. In the order of keys a
-/// position is the key alone.
+/// Makes the positions of an order from records: the column as an index has it, or its key by `Alphabet`; then the
+/// record's key. In the order of keys a position is the key alone.
 struct SortColumn {
     let kind: ValueKind
     let isDescending: Bool
@@ -11,12 +11,14 @@ struct SortColumn {
     let keyBytesMax: Int
     /// Nil for the key.
     private let column: Column?
+    private let isAlphabetical: Bool
 
     init(_ order: Query.Order, _ schema: Schema) {
         kind = schema.field(order.column.field)?.kind ?? .string
         isDescending = order.isDescending
         keyBytesMax = order.isByKey ? Limits.recordKeyBytes : Limits.sortedKeyBytes
         column = order.isByKey ? nil : order.column
+        isAlphabetical = order.isAlphabetical
     }
 
     /// Replaces `out` with the record's position. Returns false if the record withholds the field.
@@ -26,7 +28,11 @@ struct SortColumn {
             guard record.mask.contains(column.field) else { return false }
             record.withContent(of: column.field) { (content: UnsafeRawBufferPointer?) in
                 guard let content else { return IndexKey.append(Value.null, to: &out) }
-                IndexKey.append(kind, RawSpan(_unsafeBytes: content), folding: column.folding, to: &out)
+                guard isAlphabetical else {
+                    return IndexKey.append(kind, RawSpan(_unsafeBytes: content), folding: column.folding, to: &out)
+                }
+                out.append(1)
+                Alphabet.appendKey(of: content, to: &out)
             }
         }
         key.withUnsafeBytes { out.append(contentsOf: $0) }

@@ -16,7 +16,8 @@ struct ScanCommand: AsyncParsableCommand {
     @OptionGroup var records: RecordOptions
     @OptionGroup var selection: SelectionOptions
     @Option(help: ArgumentHelp(
-        "Order by this column, such as \"licence_date DESC\" or \"fold(owner)\". Over 100,000 records need an index.", valueName: "column"))
+        "Order by this column, such as \"licence_date DESC\" or \"vi(owner)\" for the Vietnamese alphabet. Over 100,000 records need an index.",
+        valueName: "column"))
     var order = ""
     @Option(help: ArgumentHelp("Maximum number of records.", valueName: "number"))
     var limit: UInt32?
@@ -48,7 +49,8 @@ struct ScanCommand: AsyncParsableCommand {
 
     /// Throws unless the order names a field of the dataset or its key.
     static func check(_ order: String, of dataset: DatasetDescription) throws(CommandError) {
-        let (name, _, isDescending) = Column.parts(ofOrder: order)
+        let written = WrittenOrder(order)
+        let (name, isDescending) = (written.name, written.isDescending)
         let key: String = KeyColumn.name(dataset.keyName, beside: dataset.schemaWithPausedFields)
         guard name != key else { return }
         if name == dataset.keyName {
@@ -69,18 +71,20 @@ struct ScanCommand: AsyncParsableCommand {
         let system = principal?.split(separator: "/").suffix(2).joined(separator: "/") ?? "AGENCY/SYSTEM"
         let orders = dataset.summary?.orders ?? []
         var error = CommandError(WireError.noIndex)
-        if let kind = dataset.schema.field(named: Column.fieldName(inOrder: order))?.kind, kind == .bytes || kind == .list {
+        if let kind = dataset.schema.field(named: WrittenOrder(order).name)?.kind, kind == .bytes || kind == .list {
             error.details = ["bytes and lists have no order"]
             error.remedy = "order by another field"
             return error
         }
-        error.details = ["a new index serves only when it is built"]
+        let isAlphabetical = WrittenOrder(order).isAlphabetical
+        error.details = isAlphabetical ? ["no index serves vi()"] : ["a new index serves only when it is built"]
         if !reason.isEmpty { error.details.insert(.relayed(reason), at: 0) }
         if !orders.isEmpty { error.details.append("orders that an index serves: \(orders.joined(separator: ", "))") }
         error.remedy =
             filter.isEmpty
             ? "kho index explain \(dataset.code) --as \(system) --order \(shell: order)"
             : "kho index explain \(dataset.code) --as \(system) --where \(shell: filter) --order \(shell: order)"
+        if isAlphabetical { error.remedy = "select fewer records, or order by fold() with an index" }
         return error
     }
 }

@@ -170,8 +170,7 @@ struct ConditionEditor {
     private func ticks(_ values: [Value], _ slot: String, _ field: FieldDefinition, _ controls: Controls) async -> HTML
     {
         let labels: [String] = await records.labels(values, of: field)
-        let order: [String] = labels.map { Fold.text($0) }
-        let choices: [Controls.Choice] = values.indices.sorted { order[$0] < order[$1] }.map { index in
+        let choices: [Controls.Choice] = Alphabet.sorted(Array(values.indices)) { labels[$0] }.map { index in
             Controls.Choice(value: values[index].text ?? "", label: "\(isolated: labels[index])")
         }
         let hint: String = words.say("Tick the values whose records you give.")

@@ -17,8 +17,11 @@ final class Requests {
     static final long FEATURE_ERASURE = 4;
     /** Filters by words, BETWEEN and the key, orders without an index, and groups without a code list. */
     static final long FEATURE_QUESTIONS = 8;
+    /** The order {@code vi(field)}. */
+    static final long FEATURE_ALPHABET = 16;
     /** All that this client knows. */
-    static final long FEATURES = FEATURE_WATCH | FEATURE_ORDER_AND_GROUPS | FEATURE_ERASURE | FEATURE_QUESTIONS;
+    static final long FEATURES =
+            FEATURE_WATCH | FEATURE_ORDER_AND_GROUPS | FEATURE_ERASURE | FEATURE_QUESTIONS | FEATURE_ALPHABET;
 
     private Requests() {}
 

@@ -143,6 +143,7 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
         Requester requester = caller.core.requester;
         connection = requester.connection(attempt);
         if (!query.order.isEmpty()) connection.welcome().require(Requests.FEATURE_ORDER_AND_GROUPS);
+        if (query.order.matches("(?is) *vi *\\(.*")) connection.welcome().require(Requests.FEATURE_ALPHABET);
         Answers.Bound bound = requester.bound(connection, caller.token, attempt);
         if (bound == null) return false;
         long left = query.limit == 0 ? 0 : query.limit - received;
