@@ -37,7 +37,9 @@ struct FileTag: Equatable, Sendable {
         out.write(UInt64(truncatingIfNeeded: figures.digest))
         out.write(changedAt)
         for text in [query.condition, query.prefix, query.order, query.after] { out.write32(text) }
-        if [query.condition, query.order].contains(where: Column.mayBeFolded) { out.write(view.description.folding.rawValue) }
+        if [query.condition, query.order].contains(where: Column.mayBeFolded) {
+            out.write(view.description.folding.rawValue)
+        }
         out.write16(query.dialect.separator.rawValue)
         out.write(query.dialect.hasByteOrderMark)
         out.write(query.fields != nil)
