@@ -254,7 +254,7 @@ extension OpenAPIDocument {
         "type": "integer", "minimum": 1, "maximum": .int(Int64(Limits.webPageRecords)),
         "default": .int(Int64(Limits.webPageRecordsUsual)),
     ]
-    private static let after = parameter("after", "Only keys behind this one", partOfKey)
+    private static let after = parameter("after", "Only keys after this one; not with order", partOfKey)
     private static let keyOrToken: Document = [
         "type": "string", "maxLength": .int(Int64(Limits.pageTokenBytes / 3 * 4)),
     ]

@@ -100,8 +100,9 @@ import Testing
         try await shops.get("/records?order=fold(licence)").expectRefusal(400, 3003, naming: "fold(field) of a string")
         try await shops.get("/records.csv?order=tags").expectRefusal(400, 3009, naming: "no order")
         #expect(try await shops.pages("order=vi(name)%20DESC&limit=2") == ["35", "14", "2"])
-        let file = try await shops.get("/records.csv?order=licence&fields=").text
-        #expect(String(file.filter(\.isNumber)) == "34152")
+        let file = try await shops.get("/records.csv?order=licence&fields=name").text
+        let rows = file.split(whereSeparator: \.isNewline).filter { $0.contains(",") }.dropFirst()
+        #expect(rows.map { $0.prefix(1) }.joined() == "34152")
     }
 
     @Test func thePublicOrdersAndGroupsByAHiddenFieldAsByAnUnknownOne() async throws {

@@ -58,7 +58,7 @@ import Testing
             code: "a", name: "", keyName: "key", fields: fields, writeOnly: [FieldID(3)], url: Self.url
         ).document(.three0)["paths"]
         func last(_ path: String) -> Document? { paths?["/datasets/a/" + path]?["get"]?["parameters"]?.array?.last }
-        #expect(last("records")?["name"] == "order" && last("records.ndjson")?["name"] == "after")
+        #expect(last("records")?["name"] == "order" && last("records.ndjson")?["name"] == "order")
         #expect(last("count")?["name"] == "by" && last("count")?["schema"]?["enum"] == ["name", "unit"])
     }
 

@@ -91,9 +91,11 @@ private final class Collator {
     private let close: Close
 
     init() throws {
-        let library = try #require(dlopen("lib_FoundationICU.so", RTLD_NOW))
+        let loaded: UnsafeMutableRawPointer? = dlopen("lib_FoundationICU.so", RTLD_NOW)
+        let library = try #require(loaded)
         func function<Function>(_ name: String) throws -> Function {
-            let address: UnsafeMutableRawPointer = try #require(dlsym(library, "swift_ucol_" + name))
+            let found: UnsafeMutableRawPointer? = dlsym(library, "swift_ucol_" + name)
+            let address: UnsafeMutableRawPointer = try #require(found)
             return unsafeBitCast(address, to: Function.self)
         }
         let open: Open = try function("open")

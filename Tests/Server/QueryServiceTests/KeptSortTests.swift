@@ -77,19 +77,21 @@ import Wire
     @Test func fourSortsWaitUntilTheyAreIdleOrOld() {
         var (sorts, now) = (KeptSorts(), MonotonicTime.now())
         /// Whether a new sort is kept.
-        func isKept() -> Bool {
-            var sort: BatchSort? = sorts.sort(after: [1], rows: 1, rights: 0, recordsMax: 1, at: now)
+        func isKept(rows: Int = 2) -> Bool {
+            var sort: BatchSort? = sorts.sort(after: [1], rows: rows, rights: 0, recordsMax: 1, at: now)
             if let sort { sorts.keep(sort, until: [2], at: now) }
-            weak let known = sort
+            weak var known: BatchSort?
+            known = sort
             sort = nil
             return known != nil
         }
+        #expect(!isKept(rows: 1))
         #expect((0...KeptSorts.most).map { _ in isKept() } == [true, true, true, true, false])
         now = now.adding(milliseconds: UInt64(KeptSorts.idleMilliseconds) + 1)
         #expect(isKept())
         weak var last: BatchSort?
         do {
-            let sort = sorts.sort(after: [1], rows: 1, rights: 0, recordsMax: 1, at: now)
+            let sort = sorts.sort(after: [1], rows: 2, rights: 0, recordsMax: 1, at: now)
             sorts.keep(sort, until: [2], at: now)
             last = sort
         }

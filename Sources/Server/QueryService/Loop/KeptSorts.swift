@@ -45,6 +45,8 @@ struct KeptSorts {
             if places[index].rights == rights, sort.serves(rows: rows) { return sort }
             places.remove(at: index)
         }
+        // A batch of one row only asks whether the scan goes on.
+        guard rows > 1 else { return BatchSort(rows: rows, recordsMax: recordsMax) }
         func isIdle(_ place: Place) -> Bool {
             place.wait.map { now.milliseconds(since: $0.since) > Self.idleMilliseconds } ?? false
         }

@@ -48,7 +48,9 @@ extension ReadView {
         {
             return document(refused: "a count that selects by personal data groups only by a bool or a code list")
         }
-        let planner = IndexPlanner(query, through: found, schema: what.schema)
+        // No index has the alphabet's order, so one can only help to select.
+        let served: Query = query.order?.isAlphabetical == true ? query.unordered : query
+        let planner = IndexPlanner(served, through: found, schema: what.schema)
         let selector: IndexPlanner = IndexPlanner(query.unordered, through: found, schema: what.schema)
         let sorts: Bool = try search(query, through: found).lacksIndex
         var (rows, isCovered) = ([Document](), false)
@@ -56,7 +58,7 @@ extension ReadView {
             let (result, isUsable) = (planner.path(through: index), try status(of: index).isUsable)
             var path: IndexPath? = try? result.get()
             var reason: String = Self.reason(result, isUsable: isUsable)
-            isCovered = isCovered || path?.covers(query) == true
+            isCovered = isCovered || path?.covers(served) == true
             if sorts, isUsable, case let .success(selecting) = selector.path(through: index) {
                 (path, reason) = (selecting, "it finds the records, which are then sorted")
             }

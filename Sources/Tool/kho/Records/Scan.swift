@@ -16,8 +16,7 @@ struct ScanCommand: AsyncParsableCommand {
     @OptionGroup var records: RecordOptions
     @OptionGroup var selection: SelectionOptions
     @Option(help: ArgumentHelp(
-        "Order by this column, such as \"licence_date DESC\" or \"vi(owner)\" for the Vietnamese alphabet. "
-            + "Over 100,000 records need an index.",
+        "Order by this column, such as \"licence_date DESC\" or \"vi(owner)\" for the Vietnamese alphabet. Over 100,000 records need an index.",
         valueName: "column"))
     var order = ""
     @Option(help: ArgumentHelp("Maximum number of records.", valueName: "number"))
