@@ -46,7 +46,8 @@ struct ConditionParser {
     var folding: Folding = .two
     var next = 0
     var nodes = 0
-    private var wordColumns: Int = 0
+    /// How often each column is searched for words.
+    private var wordSearches: [FieldID: Int] = [:]
     private var namedKeys: Int = 0
     /// Unless nil, it collects the literals that only `literal` reads, with their bytes in the text.
     var respellings: [(range: Range<Int>, value: Value)]?
@@ -171,9 +172,9 @@ struct ConditionParser {
 
     private mutating func wordColumn(_ field: FieldDefinition) throws(ConditionError) -> FieldID {
         guard field.kind == .string else { throw fail("only a string has words") }
-        wordColumns += 1
-        guard wordColumns <= Limits.filterWordColumns else {
-            throw fail("a filter looks for words in at most \(Limits.filterWordColumns) columns")
+        wordSearches[field.id, default: 0] += 1
+        guard wordSearches[field.id, default: 0] <= Limits.filterWordSearches else {
+            throw fail("a filter looks for words in one column at most \(Limits.filterWordSearches) times")
         }
         return field.id
     }

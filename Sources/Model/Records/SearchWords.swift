@@ -66,6 +66,8 @@ package struct SearchWords: Equatable, Sendable {
 extension Limits {
     /// Distinct words of one `CONTAINS WORDS`. Each is a bit of `SearchWords.Subset`.
     package static let filterWords: Int = 16
-    /// Columns of all `CONTAINS WORDS` of a filter. Each is folded in every record.
+    /// `CONTAINS WORDS` of a filter that name one column. Each folds it anew, and a search may need one for each word.
+    static let filterWordSearches: Int = filterWords
+    /// Columns of all `CONTAINS WORDS` of a filter, at a node without `Feature.wideSearch`.
     package static let filterWordColumns: Int = 8
 }

@@ -166,6 +166,40 @@ import Testing
         #expect(page.keys.count == 5 && Self.shops.filter { file.text.contains($0 + ",") } == page.keys)
     }
 
+    @Test func theNamesOfCodesSelectTheSameRecordsInTheTableItsCountsAndItsFiles() async throws {
+        let visitor = try Visitor(served)
+        let page = try await visitor.open("\(records)?q=X%C3%A3+5+dang")
+        #expect(page.keys == stride(from: 4, to: 60, by: 12).map { Self.shops[$0] })
+        #expect(page.bars == ["Xã 5 5", "yes 5"])
+        #expect(try await visitor.open("/mo/en/datasets/shops/values/commune?q=xa+5+dang").bars == ["Xã 5 5"])
+        let file = try await served.get(String(page.link("CSV").dropFirst(3)), as: nil)
+        #expect(Self.shops.filter { file.text.contains($0 + ",") } == page.keys)
+        // An English page shows "Commune 2".
+        for text in ["commune+2", "xa+2", "c2"] {
+            #expect(try await visitor.open("\(records)?q=\(text)").keys.count == 10)
+        }
+    }
+
+    @Test(arguments: [
+        "s007%FF", "s007+%", "%00s007%0D%0A", "%22s007%22%09", String(repeating: "s007+", count: 3_000),
+    ])
+    func whateverIsPastedIntoAnAddressIsSearchedFor(_ text: String) async throws {
+        let found = try await served.get("/datasets/shops/records?q=\(text)", as: nil)
+        #expect(found.status == 200)
+        #expect(found.text.contains("record?key=s007"))
+        for target in ["/?q=", "/datasets/shops/records?in=name&q=", "/datasets/shops/records?in=key&q="] {
+            #expect(try await served.get(target + text, as: nil).status == 200)
+        }
+    }
+
+    @Test func punctuationGetsAdviceAndProgramsGetNoRepair() async throws {
+        let page = try await Visitor(served).open("\(records)?q=%3F")
+        #expect(page.status == 200)
+        #expect(page.text.contains("Punctuation is not searched."))
+        let refused = try await served.get("/v1/datasets/shops/records?q=%FF", as: nil)
+        #expect(refused.text.contains("must be UTF-8"))
+    }
+
     @Test func everyExampleOfTheAPIPageIsAnswered() async throws {
         let page = try await Visitor(served).open("/mo/datasets/shops/api")
         let commands = SeenPage.pieces(of: page.html, from: "<code>", to: "</code>").map { SeenPage($0).text }

@@ -67,29 +67,33 @@ import Testing
             let chosen: RecordChoice = try #require(try choice(start + (1...count).map { "\(part)\($0)" }.joined()))
             return chosen.failure
         }
-        #expect(try [16, 17].map { try failure("?q=", "+", $0) } == [nil, .wordCount])
+        #expect(try [16, 17].map { try failure("?words.t1=", "+", $0) } == [nil, .wordCount])
         #expect(try [32, 33].map { try failure("?in.ma=", ";", $0) } == [nil, .tooLong])
         #expect(
             try [599, 600].map { try failure("?eq.t1=", String(repeating: "a", count: $0), 1) } == [nil, .tooLong])
-        #expect(try ["?q=", "?q=a"].map { try failure($0, "&words.t8=", 1) } == [nil, .tooManyWordColumns])
+        #expect(try failure("?q=a", "&words.t8=", 8) == nil)
         #expect(try [8, 9].map { try failure("?q=a", "&ne.int64=", $0) } == [nil, .tooMany])
     }
 
     @Test func aSearchForABeginningNeedsAWordUnlessItIsOfTheKey() throws {
-        #expect(try choice("?q=-&in=string")?.failure == .wordCount)
-        #expect(try choice("?q=-", hasQuestions: false)?.failure == .wordCount)
+        #expect(try choice("?q=-&in=string")?.failure == .noWord)
+        #expect(try choice("?q=-", hasQuestions: false)?.failure == .noWord)
         for query in ["?q=-&in=ma", "?q=-a&in=string", "?q=&in=string"] {
             let chosen: RecordChoice = try #require(try choice(query))
             #expect(chosen.failure == nil)
         }
     }
 
-    @Test func theSearchNamesItsColumnsIfItLeavesSomeOut() throws {
-        let chosen: RecordChoice = try #require(try choice("?q=a&in="))
-        #expect(chosen.selection.filter == "(string, t1, t2, t3, t4, t5, t6, ma) CONTAINS WORDS 'a'")
-        let site = OpenDataPages(url: "https://data.example.vn", site: Site())
-        let form: String = DatasetPages(site: site, dataset: dataset(), language: .english).searchForm(chosen).text
-        #expect(form.contains("It looks in: string, t1, t2, t3, t4, t5, t6, ma."))
+    @Test func atANodeOfRelease050TheSearchSharesEightColumnsWithTheConditions() throws {
+        var old: BrowsedDataset = dataset()
+        old.hasWideSearch = false
+        func chosen(conditions: Int) throws -> RecordChoice? {
+            let query: String = (0..<conditions).map { "&words.t8=\($0)" }.joined()
+            return RecordChoice(try RequestTarget("/?q=a&in=" + query).query, of: old)
+        }
+        #expect(try chosen(conditions: 0)?.search?.term == "(string, t1, t2, t3, t4, t5, t6, ma) CONTAINS WORDS 'a'")
+        #expect(try chosen(conditions: 7)?.search?.term == "ma CONTAINS WORDS 'a'")
+        #expect(try chosen(conditions: 8)?.failure == .tooManyWordColumns)
     }
 
     @Test func aNodeOfRelease040GetsNoNewForm() throws {

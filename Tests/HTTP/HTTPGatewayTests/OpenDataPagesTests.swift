@@ -108,7 +108,7 @@ import Wire
 
     @Test(arguments: [
         "f.mo=yes", "eq.none=a", "column=ten&op=like", "in=mo", "sort=-", "sort=ten&after=a", "seen=-1", "token=*",
-        "q=LONGLONG", "in=ma&q=LONG", "after=LONG", "f.xa=LONG",
+        "after=LONG", "f.xa=LONG",
     ])
     func anAddressThatAsksForWhatIsNotOfferedIsNoChoice(_ query: String) throws {
         let target = try RequestTarget("/?" + query.replacing("LONG", with: String(repeating: "a", count: 508)))

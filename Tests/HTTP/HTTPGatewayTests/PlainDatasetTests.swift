@@ -59,6 +59,60 @@ import Testing
         #expect(page.status == 200 && page.keys.count == found)
     }
 
+    /// Two worlds that differ in a hidden field, in the hidden names of an open list, and in a closed list.
+    @Test func twinWorldsAnswerASearchAlike() async throws {
+        let name: String = "{name: name, kind: string, sensitivity: public}"
+        let hidden: String = "{name: full_name, kind: string, sensitivity: internal}"
+        for (world, secret) in [("twin1", "Lan"), ("twin2", "Mai")] {
+            func object(_ kind: String, _ code: String, _ sharing: String, _ fields: [String]) -> String {
+                let list: String = fields.joined(separator: ", ")
+                return "{kind: \(kind), code: \(world)\(code), owner: owner, class: \(sharing), fields: [\(list)]}"
+            }
+            func put(_ code: String, _ key: String, _ fields: Document) -> Document {
+                ["put": .string(key), "dataset": .string(world + code), "fields": fields]
+            }
+            let codes: [String] = ["short", "long", "closed"].map {
+                "{name: \($0), kind: string, codeList: \(world)-\($0), sensitivity: public}"
+            }
+            try served.apply(
+                object("codeList", "-short", "open", [name, hidden]),
+                object("codeList", "-long", "open", [name, hidden]),
+                object("codeList", "-closed", "sharedOnRequest", [name]),
+                object("dataset", "", "open", [name, hidden] + codes))
+            let long: [Document] = (0...Limits.webShortListCodes).map {
+                put("-long", "c\($0)", ["name": .string("Thôn t\($0)"), "full_name": .string(secret)])
+            }
+            let others: [Document] = [
+                put("-short", "c1", ["name": "Tân Yên", "full_name": .string(secret)]),
+                put("-closed", "c1", ["name": .string(secret)]),
+            ]
+            let row: Document = [
+                "name": "Hoa Sen", "full_name": .string(secret), "short": "c1", "long": "c99", "closed": "c1",
+            ]
+            for operations in [long + others, [put("", "k", row)]] {
+                let body: String = JSONWriter.compact(["operations": .array(operations)])
+                try #require(try await send("POST", "/v1/batch", body).status == 200)
+            }
+        }
+        // An anonymous caller reads the query node's copy.
+        let end = MonotonicTime.now().adding(milliseconds: 30_000)
+        while try await served.get("/v1/datasets/twin2/records/k", as: nil).status != 200 {
+            try #require(MonotonicTime.now() < end)
+            try await Task.sleep(for: .milliseconds(20))
+        }
+        let visitor = try Visitor(served)
+        for (text, found) in [("lan", 0), ("mai", 0), ("sen+lan", 0), ("t98", 0), ("yen+sen+thon+t99+c1", 1)] {
+            for path in ["records", "values/short"] {
+                let one: SeenPage = try await visitor.open("/mo/en/datasets/twin1/\(path)?q=\(text)")
+                let other: SeenPage = try await visitor.open("/mo/en/datasets/twin2/\(path)?q=\(text)")
+                #expect(one.status == 200)
+                #expect(one.html.replacing("twin1", with: "twin2") == other.html)
+                #expect((path == "records" ? one.keys : one.bars).count == found, "\(text)")
+                #expect(!one.text.contains("may be missing"))
+            }
+        }
+    }
+
     @Test func aBeginningThatNoValueHasIsSearchedAsWords() async throws {
         let visitor = try Visitor(served)
         for (text, found, isWidened) in [("truong+la", 11, false), ("lan+mai", 11, true), ("mam+non", 0, false)] {

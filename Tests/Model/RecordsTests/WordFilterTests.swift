@@ -98,7 +98,7 @@ import Testing
         func list(_ count: Int, _ item: (Int) -> String) -> String { (0..<count).map(item).joined(separator: ", ") }
         let filters: [(limit: Int, text: (Int) -> String)] = [
             (16, { "name CONTAINS WORDS '\(list($0) { "w\($0)" })'" }),
-            (8, { "code CONTAINS WORDS 'x' OR (\(list($0 - 1) { _ in "name" })) CONTAINS WORDS 'x'" }),
+            (16, { "code CONTAINS WORDS 'x' OR (name, \(list($0 - 1) { _ in "code" })) CONTAINS WORDS 'x'" }),
             (256, { "code = 'x' OR code IN (\(list($0 - 1) { "'\($0)'" }))" }),
         ]
         for (limit, text) in filters {

@@ -10,6 +10,8 @@ struct BrowsedDataset: Sendable {
     let canOrderAndGroup: Bool
     /// The node has `Feature.questions`: words, the key in filters, orders without an index, and groups of any text.
     let hasQuestions: Bool
+    /// The node has `Feature.wideSearch`. Others look for words in `Limits.filterWordColumns` columns.
+    var hasWideSearch: Bool = true
 
     init(
         _ dataset: PublishedDataset, of catalogue: OpenCatalogue, canOrderAndGroup: Bool = true,
@@ -43,8 +45,19 @@ struct BrowsedDataset: Sendable {
         ColumnCondition.Operator.allCases.filter { canOrderAndGroup && (hasQuestions || !$0.takesWords) }
     }
 
-    /// The columns in which the search looks for words.
-    var worded: [FieldDefinition] { Array(searched.prefix(Limits.filterWordColumns - 1)) + [key] }
+    /// The fields in which the search looks for words, names first: a limit leaves out the last ones. Where columns are
+    /// scarce, codes are found through their lists alone.
+    var worded: [FieldDefinition] {
+        let texts = searched
+        func isName(_ field: FieldDefinition) -> Bool {
+            field.id == texts.first?.id || field.name.hasPrefix("ten_") || field.name.hasSuffix("_name")
+        }
+        let codes = hasWideSearch ? fields.filter { codeLists[$0.id] != nil } : []
+        return texts.filter(isName) + texts.filter { !isName($0) } + codes
+    }
+
+    /// The fields in which the search does not look.
+    var unsearched: [FieldDefinition] { fields.filter { $0.kind != .string && $0.kind != .int64 } }
 
     /// The fields whose values are counted on request.
     var counted: [FieldDefinition] { hasQuestions ? fields.filter(\.kind.isCounted) : filtered }

@@ -31,6 +31,8 @@ struct ColumnCondition: Equatable, Sendable {
         case unfitOperator
         case noValue(of: FieldDefinition)
         case wordCount
+        /// The search has only punctuation.
+        case noWord
         case tooLong
         case tooMany
         case tooManyWordColumns

@@ -62,7 +62,7 @@ extension DatasetPages {
             """
             <p class="kind">\(words.say("Filters"))</p>
             <h1>\(isolated: field.shownTitle) <small>(\(words.number(UInt64(all))))</small></h1>
-            \(conditions(choice, names))\(unfinished)
+            \(conditions(choice, names))\(searchLimits(choice, isEmpty: all == 0))\(unfinished)
             <div class="values">\(bars(ordered, of: counts, choice, names))</div>
             <p class="pager">\(back)\(more)\(link(to: choice.firstPage, "", "\(words.say("Back to the records"))"))</p>
             """)

@@ -13,21 +13,19 @@ extension DatasetPages {
         var list: HTML = options(columns + [key], chosen: chosen)
         var (label, hint) = (words.say("Begins with"), words.beginningHint)
         if dataset.hasQuestions {
-            let worded: [FieldDefinition] = dataset.worded
-            let isAll: Bool = worded.count > dataset.searched.count && dataset.codeLists.isEmpty
-            let all: HTML = options(
-                [("", isAll ? words.say("All text columns") : words.say("The main text columns"))], chosen: chosen)
+            let all: HTML = options([("", words.say("All text columns"))], chosen: chosen)
             list = "\(all)<optgroup label=\"\(words.say("The beginning of"))\">\(list)</optgroup>"
             label = words.say("Search for")
-            if chosen.isEmpty {
-                hint = words.wordsHint + (isAll ? "" : " " + words.searchedColumns(worded.map(\.shownTitle)))
-            }
+            if chosen.isEmpty { hint = words.wordsHint }
         }
+        // What the browser cuts is long enough for `TypedValue.searchText` to drop the broken word.
+        let length = "\(Limits.webQuestionBytes)"
         return """
             <form role="search" class="fields" action="\(address)/records" method="get">
             <p><label for="in">\(words.say("Search in"))</label><select id="in" name="in">\(list)</select></p>
             <p class="text"><label for="q">\(label)</label>\
-            <input type="search" id="q" name="q" value="\(choice.text)" maxlength="160" aria-describedby="hint"></p>
+            <input type="search" id="q" name="q" value="\(choice.text)" maxlength="\(length)" \
+            aria-describedby="hint"></p>
             <button>\(words.say("Search"))</button>\(hidden(choice.withoutText))
             <p id="hint" class="soft">\(hint)</p>
             </form>
@@ -60,16 +58,29 @@ extension DatasetPages {
 
     /// The forms with what was typed, and what to correct. A table would look like the answer.
     func refused(_ choice: RecordChoice, _ failure: ColumnCondition.Failure) -> HTML {
-        site.page(
-            title: "\(words.say("This selection cannot be shown")) – \(name)", path: dataset.path + "/records",
+        let title =
+            failure == .noWord ? words.say("Nothing to search for") : words.say("This selection cannot be shown")
+        return site.page(
+            title: "\(title) – \(name)", path: dataset.path + "/records",
             query: choice.parameters(of: dataset).query, trail: trail, isIndexed: false, isWide: true, in: language,
             """
-            <h1>\(isolated: name) <small>\(words.say("This selection cannot be shown"))</small></h1>
+            <h1>\(isolated: name) <small>\(title)</small></h1>
             <p class="notice" role="alert">\(words.advice(failure))</p>
             \(searchForm(choice))
             \(conditionForm(choice))
             \(conditions(choice, CodeNames()))
             """)
+    }
+
+    /// Says what the search has left out, so that nobody takes a missing record for one that does not exist.
+    func searchLimits(_ choice: RecordChoice, isEmpty: Bool) -> HTML {
+        guard let search = choice.search else { return "" }
+        var notes: [String] = []
+        if search.isShortened { notes.append(words.firstWordsOnly) }
+        if !search.incomplete.isEmpty { notes.append(words.incompleteSearch(search.incomplete)) }
+        if isEmpty, !dataset.unsearched.isEmpty { notes.append(words.unsearched(dataset.unsearched)) }
+        let paragraphs: [HTML] = notes.map { "<p class=\"notice\">\($0)</p>\n" }
+        return "\(paragraphs)"
     }
 
     private var keyTitle: String { "\(dataset.published.shownKeyTitle) (\(words.say("the record's key")))" }

@@ -20,13 +20,14 @@ extension DatasetPages {
     /// Says which rows these are, shows them, and says whether more follow.
     func table(_ listing: RecordListing) -> HTML {
         let (choice, records) = (listing.choice, listing.found.records)
+        let limits = searchLimits(choice, isEmpty: records.isEmpty && choice.seen == 0)
         guard !records.isEmpty else {
             let none =
                 choice.isFirstPage
                 ? (choice.isNarrowed ? words.say("No record matches.") : words.say("There are no records yet."))
                 : words.say("There are no further records.")
             let text = listing.found.ending == .last ? none : words.say("No record in the part just read.")
-            return "<p class=\"rows\">\(text)</p>\n\(pager(listing))"
+            return "<p class=\"rows\">\(text)</p>\n\(limits)\(pager(listing))"
         }
         let rows: [HTML] = records.map { record in
             let key = String(decoding: record.key, as: UTF8.self)
@@ -36,7 +37,7 @@ extension DatasetPages {
         }
         let shown = words.rows(choice.seen + 1, to: choice.seen + UInt64(records.count), of: listing.total)
         return """
-            <div class="pager"><p class="rows" id="rows">\(shown)</p> \(firstPageLink(choice))</div>
+            \(limits)<div class="pager"><p class="rows" id="rows">\(shown)</p> \(firstPageLink(choice))</div>
             <div class="wide" role="region" aria-labelledby="rows" tabindex="0"><table>
             <thead><tr>\(keyHeading(listing))\(dataset.fields.map { heading(of: $0, listing) })</tr></thead>
             <tbody>\(rows)</tbody></table></div>

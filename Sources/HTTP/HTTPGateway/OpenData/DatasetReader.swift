@@ -6,8 +6,8 @@ import Records
 /// Asks the cluster for what one page shows of a dataset: as the anonymous caller, and within `QueryBounds`.
 struct DatasetReader {
     let dataset: BrowsedDataset
-    private let language: Language
-    private let caller: Caller
+    let language: Language
+    let caller: Caller
     private let source: OpenDataSource
     private var countSteps = 0
     private var countingSince: MonotonicTime?
@@ -16,7 +16,7 @@ struct DatasetReader {
         (self.dataset, self.language, self.caller, self.source) = (dataset, language, caller, source)
     }
 
-    private func options(fields: [FieldID]? = nil) -> ReadOptions {
+    func options(fields: [FieldID]? = nil) -> ReadOptions {
         ReadOptions(
             fields: fields, consistency: caller.consistency, deadline: .milliseconds(source.bounds.answerMilliseconds))
     }

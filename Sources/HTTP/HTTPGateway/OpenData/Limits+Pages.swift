@@ -14,6 +14,14 @@ extension Limits {
     static let webTextFilterValues: ClosedRange<Int> = 2...30
     /// Conditions of one table, and the values of each. Together they stay within the limits of a filter.
     static let webConditions = 8, webConditionValues = 32
+    /// Codes of a list that a search reads whole. Of a longer one it reads those that the dataset has.
+    static let webShortListCodes: Int = 256
+    /// Codes of one field whose names a search reads: more than the country has communes.
+    static let webSearchedCodes: Int = 4_000
+    /// Values that one word of a search can stand for. More do not fit into an address.
+    static let webSearchedValues: Int = 1_000
+    /// Bytes of a filter in the address of a file. The rest of `webURLBytes` is for the path and the order.
+    static let webFilterAddressBytes: Int = 7_000
     /// Counts that are kept, and the groups that they have together: some 10 MB.
     static let webKeptCounts = 512, webKeptGroups = 131_072
     /// Milliseconds for which a count is kept after its last step.

@@ -22,8 +22,8 @@ struct RecordChoice: Equatable, Sendable {
 
     /// Where the search looks.
     enum Scope: Equatable, Sendable {
-        /// For words in these columns.
-        case words([String])
+        /// For words anywhere in a row.
+        case words
         case beginning(FieldDefinition)
         case keyPrefix
 
@@ -54,6 +54,8 @@ struct RecordChoice: Equatable, Sendable {
     /// What is searched for; empty for no search.
     var text = ""
     var searched: Scope
+    /// The search for the words of `text`; nil without one.
+    private(set) var search: WordSearch?
     private(set) var conditions: [ColumnCondition] = []
     /// The condition that was refused; empty if none was.
     private(set) var draft = Draft()
@@ -72,7 +74,7 @@ struct RecordChoice: Equatable, Sendable {
     /// All records from the first on.
     init(of dataset: BrowsedDataset) {
         searched = dataset.searched.first.map { Scope.beginning($0) } ?? .keyPrefix
-        if dataset.hasQuestions { searched = .words(dataset.worded.map(\.name)) }
+        if dataset.hasQuestions { searched = .words }
     }
 
     /// Parses a page's query. Returns nil if the parameters ask for what the dataset does not offer. A hidden field is
@@ -82,19 +84,26 @@ struct RecordChoice: Equatable, Sendable {
         for parameter in query {
             guard take(parameter.name, TextRules.normalised(parameter.value), dataset) else { return nil }
         }
-        let textBytes = searched == .keyPrefix ? Limits.recordKeyBytes : Limits.webQuestionBytes
-        guard text.utf8.count <= textBytes, after.utf8.count <= Limits.recordKeyBytes, sort == nil || after.isEmpty
-        else { return nil }
+        if searched == .keyPrefix { text = TypedValue.trimmed(text.shortened(toBytes: Limits.recordKeyBytes)) }
+        guard after.utf8.count <= Limits.recordKeyBytes, sort == nil || after.isEmpty else { return nil }
         if !draft.column.isEmpty, !add(draft, typedIn: language, dataset) { return nil }
         if failure == nil { draft = Draft() }
-        // Punctuation alone folds to nothing, with which every text begins.
-        if case .beginning = searched, !text.isEmpty, Fold.text(text).isEmpty { failure = .wordCount }
-        if case .words(let columns) = searched, !text.isEmpty {
-            let others: Int = conditions.count(where: { $0.comparison.takesWords })
-            if columns.count + others > Limits.filterWordColumns { failure = .tooManyWordColumns }
-            if !ColumnCondition.isSearchable(text) { failure = .wordCount }
+        guard !text.isEmpty, searched != .keyPrefix else { return }
+        if searched == .words {
+            prepareSearch(in: dataset)
+            if !dataset.hasWideSearch, wordConditions >= Limits.filterWordColumns { failure = .tooManyWordColumns }
         }
+        // Punctuation alone folds to nothing, with which every text begins.
+        if searched == .words ? search == nil : Fold.text(text).isEmpty { failure = .noWord }
     }
+
+    /// Makes `search` of the text, with these names of codes.
+    mutating func prepareSearch(in dataset: BrowsedDataset, codes: [FieldID: WordSearch.Codes] = [:]) {
+        search = WordSearch(text, in: dataset, codes: codes, beside: columnTerms, otherWordColumns: wordConditions)
+    }
+
+    private var wordConditions: Int { conditions.count(where: { $0.comparison.takesWords }) }
+    private var columnTerms: [String] { filters.map(\.term) + conditions.map(\.filter) }
 
     /// Adds a condition, or sets `failure`. Returns false for what no form sends.
     private mutating func add(_ draft: Draft, typedIn language: Language?, _ dataset: BrowsedDataset) -> Bool {
@@ -111,7 +120,7 @@ struct RecordChoice: Equatable, Sendable {
 
     private mutating func take(_ name: String, _ value: String, _ dataset: BrowsedDataset) -> Bool {
         switch name {
-        case "q": text = TypedValue.trimmed(value)
+        case "q": text = TypedValue.searchText(value)
         case "in":
             guard !value.isEmpty else { break }
             searched = dataset.searched.first { $0.name == value }.map { Scope.beginning($0) } ?? .keyPrefix
@@ -182,6 +191,7 @@ struct RecordChoice: Equatable, Sendable {
     var withoutText: RecordChoice {
         var choice = firstPage
         choice.text = ""
+        choice.search = nil
         return choice
     }
 
@@ -218,14 +228,10 @@ struct RecordChoice: Equatable, Sendable {
 
     /// The filter as SCAN takes it.
     var condition: String {
-        var terms: [String] = filters.map(\.term) + conditions.map(\.filter)
-        switch searched {
-        case .words(let columns) where !text.isEmpty:
-            let list: String = columns.count == 1 ? columns[0] : "(\(columns.joined(separator: ", ")))"
-            terms.append("\(list) CONTAINS WORDS \(TypedValue.quoted(text))")
-        case .beginning(let field) where !text.isEmpty:
+        var terms: [String] = columnTerms
+        if let search { terms.append(search.term) }
+        if case .beginning(let field) = searched, !text.isEmpty {
             terms.append("fold(\(field.name)) STARTS WITH \(TypedValue.quoted(text))")
-        default: break
         }
         return terms.joined(separator: " AND ")
     }

@@ -71,9 +71,32 @@ enum TypedValue {
         return String(decoding: [quote] + text.utf8.flatMap { $0 == quote ? [$0, $0] : [$0] } + [quote], as: UTF8.self)
     }
 
-    /// The text without spaces at its ends.
+    /// The text without the spaces, line breaks and control characters at its ends, which a pasted cell brings along.
     static func trimmed(_ text: String) -> String {
-        let bytes = text.utf8.drop { $0 == 0x20 }.reversed().drop { $0 == 0x20 }.reversed()
-        return String(decoding: Array(bytes), as: UTF8.self)
+        let scalars: [Unicode.Scalar] = text.unicodeScalars.drop(while: isBlank).reversed().drop(while: isBlank)
+            .reversed()
+        return String(String.UnicodeScalarView(scalars))
+    }
+
+    /// What is searched for when a visitor has typed or pasted this: one line in NFC, of fewer than
+    /// `Limits.webQuestionBytes`. A longer text is cut before a word, since a part of a word would match nothing.
+    static func searchText(_ typed: String) -> String {
+        let scalars: [Unicode.Scalar] = TextRules.normalised(typed).unicodeScalars.map { scalar in
+            // A node refuses a character that no record can have.
+            let isStorable = TextRules.isStorable(String(scalar), at: .newest)
+            return isStorable && !isBlank(scalar) && scalar != "\u{FFFD}" ? scalar : " "
+        }
+        let text = trimmed(String(String.UnicodeScalarView(scalars)))
+        guard text.utf8.count >= Limits.webQuestionBytes else { return text }
+        return withoutLastWord(text.shortened(toBytes: Limits.webQuestionBytes - 1))
+    }
+
+    /// The text up to its last space; all of it if it has none.
+    static func withoutLastWord(_ text: String) -> String {
+        trimmed(String(decoding: text.utf8[..<(text.utf8.lastIndex(of: 0x20) ?? text.endIndex)], as: UTF8.self))
+    }
+
+    private static func isBlank(_ scalar: Unicode.Scalar) -> Bool {
+        scalar.properties.isWhitespace || scalar.properties.generalCategory == .control
     }
 }

@@ -51,10 +51,13 @@ extension WebService {
             return Self.page(pages.record(record, names: await reader.names(of: [], and: [record])))
         case ("records", 1), ("values", 2):
             let (reader, pages) = try await open(published, copy, in: language)
-            guard let choice = RecordChoice(request.target.query, of: reader.dataset, in: language) else {
+            guard let asked = RecordChoice(request.target.query, of: reader.dataset, in: language) else {
                 return Self.page(pages.wrongChoice, status: .badRequest)
             }
-            if let failure = choice.failure { return Self.page(pages.refused(choice, failure), status: .badRequest) }
+            if let failure = asked.failure {
+                return Self.page(pages.refused(asked, failure), status: failure == .noWord ? .ok : .badRequest)
+            }
+            let choice = await reader.withNames(asked)
             if path.count == 1 { return try await records(choice, reader, pages) }
             guard let field = reader.dataset.counted.first(where: { $0.name == path[1] }) else { return nil }
             return await values(of: field, choice, reader, pages)
@@ -85,7 +88,9 @@ extension WebService {
         var reader = reader
         do throws(Problem) {
             let listing = try await reader.listing(choice, size: Limits.webTableRecords, hasFilters: true)
-            return Self.page(pages.records(listing), isFinal: listing.isCounted)
+            // Another try may get the names that this search has lacked.
+            let isSearched: Bool = choice.search?.incomplete.isEmpty ?? true
+            return Self.page(pages.records(listing), isFinal: listing.isCounted && isSearched)
         } catch {
             if error.number == ErrorCode.invalidToken.rawValue {
                 return Self.page(pages.pageExpired(choice), status: .badRequest)

@@ -61,8 +61,7 @@ extension WebService {
         let name = language.path + "/" + path.joined(separator: "/")
         switch (path.first, path.count) {
         case (nil, _), ("", 1):
-            let query = request.target.query.first { $0.name == "q" }?.value ?? ""
-            guard query.utf8.count <= Limits.webQuestionBytes else { throw .invalid("q is too long") }
+            let query = TypedValue.searchText(request.target.query.first { $0.name == "q" }?.value ?? "")
             if !query.isEmpty { return Self.page(pages.list(copy.catalogue, query: query, in: language)) }
             let page = try await copy.page(name) {
                 pages.list(copy.catalogue, copy.publication ?? Publication(), in: language).bytes

@@ -7,9 +7,17 @@ extension Words {
     var wordsHint: String {
         say("Finds whole words in any order, with or without tone marks: “nguyen an” finds “Nguyễn Văn An”.")
     }
-    func searchedColumns(_ titles: [String]) -> String {
-        let list: String = titles.joined(separator: ", ")
-        return say("It looks in: \(list). For another column, add a condition.")
+    var firstWordsOnly: String {
+        let most: String = number(UInt64(Limits.filterWords))
+        return say("Only the first \(most) words were searched for.")
+    }
+    func incompleteSearch(_ fields: [FieldDefinition]) -> String {
+        let list: String = fields.map(\.shownTitle).joined(separator: ", ")
+        return say("Records may be missing: the search could not cover all of \(list). Use a filter or a condition.")
+    }
+    func unsearched(_ fields: [FieldDefinition]) -> String {
+        let list: String = fields.map(\.shownTitle).joined(separator: ", ")
+        return say("The search does not look in: \(list). Leave their values out, or add a condition.")
     }
 
     var valueHint: String {
@@ -37,7 +45,7 @@ extension Words {
     func advice(_ failure: ColumnCondition.Failure) -> String {
         switch failure {
         case .unfitOperator: return say("This column does not allow that comparison. Choose another one.")
-        case .wordCount:
+        case .wordCount, .noWord:
             let most: String = number(UInt64(Limits.filterWords))
             return say("Type 1 to \(most) words. Punctuation is not searched.")
         case .tooManyWordColumns:

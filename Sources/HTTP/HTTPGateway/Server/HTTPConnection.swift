@@ -115,6 +115,8 @@ final class HTTPConnection: ChannelDuplexHandler {
         guard phase == .idle else { return }
         enter(.receiving)
         headCame = since
+        var head = head
+        head.uri = responder.repaired(head.uri)
         self.head = head
         guard head.uri.utf8.count <= Limits.webURLBytes else { return refuse(.urlTooLong) }
         if head.version.minor > 0, responder.needsHost {

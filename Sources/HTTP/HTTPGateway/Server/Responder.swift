@@ -5,6 +5,8 @@ import NIOHTTP1
 package protocol Responder: Sendable {
     /// Whether a request of HTTP/1.1 without exactly one `Host` is refused, as RFC 9112 §3.2 demands.
     var needsHost: Bool { get }
+    /// The target that a request is taken to have. A person's text in it may be repaired where it would be refused.
+    func repaired(_ uri: String) -> String
     /// Whether the request is answered while its body comes: `WebRequest.incoming` gives it then.
     func readsBody(of head: HTTPRequestHead) -> Bool
     /// Answers a request. The task is cancelled when its connection ends.
@@ -17,6 +19,7 @@ package protocol Responder: Sendable {
 
 extension Responder {
     package var needsHost: Bool { true }
+    package func repaired(_ uri: String) -> String { uri }
     package func readsBody(of head: HTTPRequestHead) -> Bool { false }
 }
 

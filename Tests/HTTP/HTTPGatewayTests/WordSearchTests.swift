@@ -1,0 +1,129 @@
+import Core
+import Localization
+import Records
+import Testing
+
+@testable import HTTPGateway
+
+/// The filter that a search becomes, judged by the words that rows show.
+@Suite struct WordSearchTests {
+    private static let commune: FieldID = FieldID(1)
+
+    /// The key `ma`, the code `xa`, the number `lop`, the date `ngay`, and the texts `t1`, `t2` and so on.
+    private func dataset(texts: Int, isWide: Bool = true) -> BrowsedDataset {
+        var published = OpenDataExamples.hostile
+        let fields = [
+            FieldDefinition(id: Self.commune, name: "xa", kind: .string, codeList: OpenDataExamples.units.id),
+            FieldDefinition(id: FieldID(2), name: "lop", kind: .int64),
+            FieldDefinition(id: FieldID(3), name: "ngay", kind: .date),
+        ]
+        let more = (1...texts).map { FieldDefinition(id: FieldID(UInt16($0 + 3)), name: "t\($0)", kind: .string) }
+        published.schema = Schema(version: 1, fields: fields + more)
+        var dataset = BrowsedDataset(published, of: OpenDataExamples.catalogue)
+        dataset.hasWideSearch = isWide
+        return dataset
+    }
+
+    private func choice(
+        _ text: String, in dataset: BrowsedDataset, names: [String: String] = [:], isComplete: Bool = true
+    ) throws -> RecordChoice {
+        var choice = try #require(RecordChoice(try RequestTarget("/?q=" + text.percentEncoded).query, of: dataset))
+        choice.prepareSearch(in: dataset, codes: [Self.commune: WordSearch.Codes(names: names, isComplete: isComplete)])
+        return choice
+    }
+
+    private func emptyTable(_ choice: RecordChoice, of dataset: BrowsedDataset) -> String {
+        let site = OpenDataPages(url: "https://data.example.vn", site: Site())
+        let pages = DatasetPages(site: site, dataset: dataset, language: .english)
+        return SeenPage(pages.table(RecordListing(choice: choice)).text).text
+    }
+
+    @Test(arguments: [true, false])
+    func aSearchFindsTheRowsWithItsWordsOrSaysThatItMayNot(_ isWide: Bool) throws {
+        var random = SeededRandom(seed: 1)
+        let syllables = ["Tân", "Yên", "Xã", "hoa", "Sen", "M'gar", "7", "c1"]
+        func phrase(_ count: Int) -> String {
+            (0..<count).compactMap { _ in syllables.randomElement(using: &random) }.joined(separator: " ")
+        }
+        var (found, incomplete) = (0, 0)
+        for round in 0..<120 {
+            let dataset = dataset(texts: 1 + round % 10, isWide: isWide)
+            let names = ["c0": phrase(2), "c1": phrase(3), "c'2": phrase(2)]
+            let text = phrase(1 + round % 4)
+            let search = try #require(try choice(text, in: dataset, names: names).search)
+            let filter = try Condition.parse(filter: search.term) { name in dataset.compared.first { $0.name == name } }
+            // Each list of columns ends with the key, and each of its other columns with a comma and a space.
+            let columns = search.term.ranges(of: ", ").count + search.term.ranges(of: "CONTAINS").count
+            #expect(isWide ? search.incomplete.isEmpty : columns <= Limits.filterWordColumns, "\(search.term)")
+            if !search.incomplete.isEmpty { incomplete += 1 }
+            for (code, name) in names.sorted(by: { $0.key < $1.key }) {
+                let number: Int64 = [7, -7, 8][round % 3]
+                let texts = dataset.searched.map { _ in phrase(1) }
+                let values: [Value] = [.string(code), .int64(number), .null] + texts.map { .string($0) }
+                let key = Array("k".utf8)
+                let bytes = RecordCodec.encode(
+                    key: key, schemaVersion: 1, modifiedAt: LogIndex(1), time: .zero,
+                    fields: zip(dataset.fields, values).map { ($0.id, $1, $0.kind) })
+                var folded = 0
+                let truth = filter.evaluate(
+                    try RecordView(bytes.span.bytes), key: key.span.bytes, shown: .all, foldedBytes: &folded)
+                let row = SearchWords.split((texts + [code, name, "\(number)"]).joined(separator: " "))
+                let hasWords = Set(SearchWords.split(text)).isSubset(of: row)
+                if truth == .true || search.incomplete.isEmpty { #expect((truth == .true) == hasWords, "\(text)") }
+                if truth == .true { found += 1 }
+            }
+        }
+        #expect(found > 50)
+        #expect((incomplete == 0) == isWide)
+    }
+
+    @Test func aNodeOfRelease050FindsTheNamesOfCodesInANarrowTable() throws {
+        let names = ["1": "Xã Tân Yên", "2": "Xã Tân An", "3": "Xã Đông Hoa"]
+        let chosen = try choice("mầm non Hoa Sen Tân Yên", in: dataset(texts: 2, isWide: false), names: names)
+        let (plain, named) = ("CONTAINS WORDS 'mam non hoa sen'", "CONTAINS WORDS 'tan yen'")
+        #expect(chosen.condition == "(t1, t2, ma) \(plain) AND (xa IN ('1') OR (t1, t2, ma) \(named))")
+    }
+
+    @Test func aWordOfThousandsOfNamesIsJoinedWithItsNeighbour() throws {
+        var names = Dictionary(uniqueKeysWithValues: (10_000..<13_000).map { ("\($0)", "Xã s\($0)") })
+        names["07201"] = "Xã Tân Yên"
+        let chosen = try choice("xã tân yên", in: dataset(texts: 1), names: names)
+        #expect(chosen.condition == "(xa IN ('07201') OR (t1, xa, ma) CONTAINS WORDS 'xa tan yen')")
+        let alone = try choice("xã", in: dataset(texts: 1), names: names)
+        #expect(alone.search?.incomplete.map(\.name) == ["xa"])
+    }
+
+    @Test(arguments: [(400, true), (600, false)])
+    func theAddressOfAFileHoldsTheFilter(_ codes: Int, _ isWhole: Bool) throws {
+        let names = Dictionary(uniqueKeysWithValues: (10_000..<10_000 + codes).map { ("\($0)", "Xã") })
+        let chosen = try choice("xã", in: dataset(texts: 1), names: names)
+        #expect(chosen.search?.incomplete.isEmpty == isWhole)
+        #expect(chosen.apiParameters.query.utf8.count < Limits.webURLBytes - 1_000)
+    }
+
+    @Test func anEmptyResultSaysWhatWasLeftOut() throws {
+        let (old, new) = (dataset(texts: 9, isWide: false), dataset(texts: 9))
+        #expect(emptyTable(try choice("a", in: old), of: old).contains("could not cover all of t8, t9."))
+        #expect(emptyTable(try choice("a", in: new, isComplete: false), of: new).contains("all of xa."))
+        let (most, more) = ((1...16).map { "w\($0)" }.joined(separator: " "), "Only the first 16 words")
+        let whole = emptyTable(try choice(most, in: new), of: new)
+        #expect(whole.contains("No record matches.\nThe search does not look in: ngay."))
+        #expect(!whole.contains(more))
+        #expect(emptyTable(try choice(most + " w17", in: new), of: new).contains(more))
+    }
+
+    @Test(arguments: [
+        ("\t“Hoa\r\nSen”\u{A0}\r\n", "hoa sen"), ("Ta\u{302}n\u{0}Ye\u{302}n\u{1F}", "tan yen"),
+        ("a\u{FFFD}b\u{E0FFF}", "a b"), ("' OR '\u{301}a", "or a"),
+        (String(repeating: "trường ", count: 2_000), "truong"),
+        (String(repeating: "nguyễn ", count: 30).cell, "nguyen"),
+        (String(repeating: "a", count: 5_000), String(repeating: "a", count: 599)),
+    ])
+    func whatIsPastedBecomesWholeWords(_ pasted: String, _ words: String) throws {
+        let dataset = dataset(texts: 1)
+        let chosen = try choice(pasted, in: dataset)
+        #expect(chosen.failure == nil)
+        #expect(chosen.condition == "(t1, xa, ma) CONTAINS WORDS '\(words)'")
+        #expect(try choice(chosen.text, in: dataset) == chosen)
+    }
+}
