@@ -180,6 +180,20 @@ import Testing
         }
     }
 
+    @Test func aSortedSearchGoesOnAfterTheNamesOfItsCodesHaveChanged() async throws {
+        let visitor = try Visitor(served)
+        let first = try await visitor.open("\(records)?q=xa&sort=staff")
+        try await put("communes", [("c99", ["name": "Xã 99"])])
+        // An anonymous caller reads the query node's copy.
+        let end = MonotonicTime.now().adding(milliseconds: 30_000)
+        while try await served.get("/v1/datasets/communes/records/c99", as: nil).status != 200 {
+            try #require(MonotonicTime.now() < end)
+            try await Task.sleep(for: .milliseconds(20))
+        }
+        let rest = try await visitor.walk(from: first.link("Next page"), by: "Next page")
+        #expect(rest.map(\.keys.count) == [50, 10])
+    }
+
     @Test(arguments: [
         "s007%FF", "s007+%", "%00s007%0D%0A", "%22s007%22%09", String(repeating: "s007+", count: 3_000),
     ])

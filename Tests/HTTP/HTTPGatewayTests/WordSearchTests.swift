@@ -112,6 +112,30 @@ import Testing
         #expect(emptyTable(try choice(most + " w17", in: new), of: new).contains(more))
     }
 
+    @Test func theBeginningOfAKeyKeepsItsInnerBlanksAndIsCutToAKey() throws {
+        for (query, prefix) in [
+            ("a%C2%A0b%0A", "a\u{A0}b"), (String(repeating: "a", count: 508), String(repeating: "a", count: 507)),
+        ] {
+            let chosen = RecordChoice(try RequestTarget("/?in=ma&q=" + query).query, of: dataset(texts: 1))
+            #expect(chosen?.selection.prefix == Array(prefix.utf8))
+        }
+    }
+
+    @Test func searchesAreKeptWithinTheirLimits() throws {
+        let search = try #require(try choice("a", in: dataset(texts: 1)).search)
+        let (kept, start) = (KeptSearches(), MonotonicTime.now())
+        let keys = (0...Limits.webKeptSearches).map {
+            KeptSearches.Key(
+                dataset: DatasetID(1), policy: LogIndex(1), language: .english, hasWideSearch: true, query: "\($0)")
+        }
+        for (index, key) in keys.enumerated() {
+            kept.keep(search, of: key, now: start.adding(milliseconds: UInt64(index)))
+        }
+        #expect(keys.filter { kept.search(of: $0, now: start) == nil } == [keys[0]])
+        let end = start.adding(milliseconds: Limits.webKeptSearchMilliseconds + 1)
+        #expect(keys[1...2].map { kept.search(of: $0, now: end) } == [nil, search])
+    }
+
     @Test(arguments: [
         ("\t“Hoa\r\nSen”\u{A0}\r\n", "hoa sen"), ("Ta\u{302}n\u{0}Ye\u{302}n\u{1F}", "tan yen"),
         ("a\u{FFFD}b\u{E0FFF}", "a b"), ("' OR '\u{301}a", "or a"),

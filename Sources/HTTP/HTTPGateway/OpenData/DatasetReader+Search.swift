@@ -9,6 +9,20 @@ extension DatasetReader {
     /// The choice with its search extended to the names of codes. Its counts do not use up those of the page.
     func withNames(_ choice: RecordChoice) async -> RecordChoice {
         guard choice.search != nil, !dataset.codeLists.isEmpty else { return choice }
+        var choice = choice
+        let key = KeptSearches.Key(
+            dataset: dataset.published.id, policy: dataset.published.policy, language: language,
+            hasWideSearch: dataset.hasWideSearch, query: choice.firstPage.parameters(of: dataset).query)
+        if !choice.isFirstPage, let kept = source.searches.search(of: key) {
+            choice.search = kept
+        } else {
+            choice.prepareSearch(in: dataset, codes: await codesOfFields())
+            if let search = choice.search { source.searches.keep(search, of: key) }
+        }
+        return choice
+    }
+
+    private func codesOfFields() async -> [FieldID: WordSearch.Codes] {
         var counter = self
         var shortLists: [DatasetID: WordSearch.Codes] = [:]
         var codes: [FieldID: WordSearch.Codes] = [:]
@@ -21,14 +35,13 @@ extension DatasetReader {
                 codes[field.id] = await usedCodes(of: list, by: await counter.counts(of: field, .init(of: dataset)))
             }
         }
-        var choice = choice
-        choice.prepareSearch(in: dataset, codes: codes)
-        return choice
+        return codes
     }
 
     /// The whole list. It is incomplete, and empty, if it is long or cannot be read.
     private func allCodes(of list: PublishedDataset) async -> WordSearch.Codes {
         let limit = Limits.webShortListCodes + 1
+        guard list.figures?.records ?? 0 < UInt64(limit) else { return WordSearch.Codes() }
         var batches = CallerScan(
             caller: caller, dataset: list.id, selection: Selection(), limit: limit, batchRecords: limit,
             options: options(fields: list.nameFields(in: language).sorted()))

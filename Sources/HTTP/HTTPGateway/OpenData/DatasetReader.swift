@@ -8,7 +8,7 @@ struct DatasetReader {
     let dataset: BrowsedDataset
     let language: Language
     let caller: Caller
-    private let source: OpenDataSource
+    let source: OpenDataSource
     private var countSteps = 0
     private var countingSince: MonotonicTime?
 

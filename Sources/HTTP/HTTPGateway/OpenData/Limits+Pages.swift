@@ -22,6 +22,9 @@ extension Limits {
     static let webSearchedValues: Int = 1_000
     /// Bytes of a filter in the address of a file. The rest of `webURLBytes` is for the path and the order.
     static let webFilterAddressBytes: Int = 7_000
+    /// Searches that are kept for their further pages, each of some 10 KB at most, and for how many milliseconds.
+    static let webKeptSearches: Int = 512
+    static let webKeptSearchMilliseconds: UInt64 = 600_000
     /// Counts that are kept, and the groups that they have together: some 10 MB.
     static let webKeptCounts = 512, webKeptGroups = 131_072
     /// Milliseconds for which a count is kept after its last step.

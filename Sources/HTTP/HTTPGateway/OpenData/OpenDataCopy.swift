@@ -43,6 +43,7 @@ package final class OpenDataSource: Sendable {
 
     let bounds: QueryBounds
     let counts = KeptCounts()
+    let searches: KeptSearches = KeptSearches()
     /// The source of reports; nil where no report is published.
     let reports: PublishedReports?
     private let fetch: Fetch

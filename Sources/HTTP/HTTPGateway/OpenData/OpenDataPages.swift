@@ -65,7 +65,8 @@ package struct OpenDataPages: Sendable {
         return """
             <form role="search" action="\(root(language))/" method="get">
             <label for="q">\(words.say("Search datasets"))</label>
-            <div><input type="search" id="q" name="q" value="\(query)" maxlength="200" aria-describedby="hint">
+            <div><input type="search" id="q" name="q" value="\(query)" maxlength="\("\(Limits.webQuestionBytes)")" \
+            aria-describedby="hint">
             <button>\(words.say("Search"))</button></div>
             <p id="hint" class="soft">\(words.say("With or without tone marks."))</p>
             </form>

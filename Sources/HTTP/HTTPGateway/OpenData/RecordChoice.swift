@@ -55,7 +55,7 @@ struct RecordChoice: Equatable, Sendable {
     var text = ""
     var searched: Scope
     /// The search for the words of `text`; nil without one.
-    private(set) var search: WordSearch?
+    var search: WordSearch?
     private(set) var conditions: [ColumnCondition] = []
     /// The condition that was refused; empty if none was.
     private(set) var draft = Draft()
@@ -84,7 +84,10 @@ struct RecordChoice: Equatable, Sendable {
         for parameter in query {
             guard take(parameter.name, TextRules.normalised(parameter.value), dataset) else { return nil }
         }
-        if searched == .keyPrefix { text = TypedValue.trimmed(text.shortened(toBytes: Limits.recordKeyBytes)) }
+        // A key is compared by its bytes, so the blanks inside it stay as they are.
+        text =
+            searched == .keyPrefix
+            ? TypedValue.trimmed(text.shortened(toBytes: Limits.recordKeyBytes)) : TypedValue.searchText(text)
         guard after.utf8.count <= Limits.recordKeyBytes, sort == nil || after.isEmpty else { return nil }
         if !draft.column.isEmpty, !add(draft, typedIn: language, dataset) { return nil }
         if failure == nil { draft = Draft() }
@@ -120,7 +123,7 @@ struct RecordChoice: Equatable, Sendable {
 
     private mutating func take(_ name: String, _ value: String, _ dataset: BrowsedDataset) -> Bool {
         switch name {
-        case "q": text = TypedValue.searchText(value)
+        case "q": text = TypedValue.trimmed(value)
         case "in":
             guard !value.isEmpty else { break }
             searched = dataset.searched.first { $0.name == value }.map { Scope.beginning($0) } ?? .keyPrefix
@@ -217,6 +220,8 @@ struct RecordChoice: Equatable, Sendable {
 
     /// Whether some records are left out.
     var isNarrowed: Bool { !text.isEmpty || !filters.isEmpty || !conditions.isEmpty }
+    /// Whether the search has left out no field. Otherwise another try may get the names that it has lacked.
+    var isSearchComplete: Bool { search?.incomplete.isEmpty ?? true }
     var isFirstPage: Bool { after.isEmpty && token.isEmpty }
     /// Whether the choice is all records by key. Such a page costs as little as its rows, so crawlers may read it.
     var isPlain: Bool { !isNarrowed && sort == nil && token.isEmpty }

@@ -88,9 +88,7 @@ extension WebService {
         var reader = reader
         do throws(Problem) {
             let listing = try await reader.listing(choice, size: Limits.webTableRecords, hasFilters: true)
-            // Another try may get the names that this search has lacked.
-            let isSearched: Bool = choice.search?.incomplete.isEmpty ?? true
-            return Self.page(pages.records(listing), isFinal: listing.isCounted && isSearched)
+            return Self.page(pages.records(listing), isFinal: listing.isCounted && choice.isSearchComplete)
         } catch {
             if error.number == ErrorCode.invalidToken.rawValue {
                 return Self.page(pages.pageExpired(choice), status: .badRequest)
@@ -112,6 +110,7 @@ extension WebService {
         if counts.tally.isRefused { return Self.page(pages.uncounted(field, choice), status: .badRequest) }
         let values = Array(counts.values.dropFirst(Int(choice.seen)).prefix(Limits.webListedValues))
         let names = await reader.names(of: choice.filters + values.map { .init(field: field, value: $0) })
-        return Self.page(pages.values(values, of: counts, choice, names: names), isFinal: counts.tally.isComplete)
+        let isFinal: Bool = counts.tally.isComplete && choice.isSearchComplete
+        return Self.page(pages.values(values, of: counts, choice, names: names), isFinal: isFinal)
     }
 }
