@@ -69,6 +69,15 @@ struct InferredFile {
         #expect(rejected == Self.rejected)
     }
 
+    /// A comma sees none of these quotation marks, and so finds more rows of two cells than the table has rows.
+    @Test(arguments: ["\t", ";"])
+    func lineBreaksInCellsDoNotFavourAWrongSeparator(_ separator: String) throws {
+        let text: String = "Mã số|\"hai\ndòng\"|x, y|\"ba\ndòng\"|x, z\n010|A28, B28|5|6|7\n011|A21, B21|8|9|4\n"
+        let file = try InferredFile(text: text.replacing("|", with: separator))
+        #expect(file.storedKeys == ["010", "011"])
+        #expect(file.proposal.fields.count == 4)
+    }
+
     private static let titles = [
         "Tên", "tên", "Số tiền", "Ghi chú: #1", "no", "1.0x", "a \"b\"", "hai\ndòng", "{x}, [y]", "Diện tích (m²)",
         "null",

@@ -74,7 +74,7 @@ struct FoundTable {
 
     static var empty: FileRefusal { FileRefusal("the file has no records") }
 
-    /// Finds the table with the separator that gives the most rows one number of cells. Values have commas more often
+    /// Finds the table with the separator that gives the most lines one number of cells. Values have commas more often
     /// than the others.
     private static func table(_ search: LayoutSearch, _ form: TextForm) throws(FileRefusal) -> FoundTable {
         var best: (separator: UInt8, rows: [FileRow], score: Int)?
@@ -91,14 +91,16 @@ struct FoundTable {
             // Footnotes may outnumber the rows of a short table, and have commas of their own.
             let table: [FileRow] = Footnotes.removed(from: rows)
             let wide: [FileRow] = table.filter { $0.cells.count > 1 }
-            let widths: [Int] = wide.map(\.cells.count)
+            // Rows would be the wrong measure: a wrong separator misses quotation marks, and makes a row of each line.
+            var lines: [Int: Int] = [:]
+            for row in wide { lines[row.cells.count, default: 0] += 1 + row.bytes.count { $0 == 0x0A } }
             // In a list of one column only the values have the character: the first row has not, and it is never
             // next to quotation marks.
             let isList: Bool =
                 wide.count * 2 < table.count && table.last?.cells.count == 1
                 && (wide.count < 2 || table[0].cells.count == 1)
                 && wide.count { $0.cells.contains { $0.kind == .quoted } } < 2
-            let score = isList ? 0 : widths.map { width in widths.count { $0 == width } }.max() ?? 0
+            let score = isList ? 0 : lines.values.max() ?? 0
             let winsTie = score > 0 && best?.separator == UInt8(ascii: ",")
             if best.map({ score > $0.score || winsTie && score == $0.score }) ?? true {
                 best = (separator, rows, score)
