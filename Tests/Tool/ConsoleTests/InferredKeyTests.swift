@@ -1,3 +1,4 @@
+import Core
 import Testing
 
 @testable import Inference
@@ -14,6 +15,16 @@ import Testing
         #expect(file.keyColumns == "so_giay_phep")
         #expect(file.records.count == 39)
         #expect(file.warned.contains("so_giay_phep, which is empty or repeated in 1 of 40 rows (lines 12)"))
+    }
+
+    @Test(arguments: ["a", "ạ"], [Limits.recordKeyBytes, Limits.recordKeyBytes + 3])
+    func aNameMayBeAsLongAsAKey(_ letter: String, _ bytes: Int) throws {
+        let long: String = String(repeating: letter, count: bytes / letter.utf8.count)
+        let file = try InferredFile.of(table("Tên,Cơ quan", rows: 8) { "\($0 == 5 ? long : "Cấp phép \($0)"),Phòng A" })
+        let fits: Bool = bytes <= Limits.recordKeyBytes
+        #expect(file.keyColumns == "ten")
+        #expect(file.rejectedLines == (fits ? [] : [6]))
+        #expect(file.warned.contains("ten, which is invalid") == !fits)
     }
 
     @Test func aPersonsCodeIsPreferredToWhatIsUniqueByChance() throws {

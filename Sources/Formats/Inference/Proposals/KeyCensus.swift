@@ -1,3 +1,4 @@
+import Core
 import Tabular
 
 /// A hash of each record's cell in some columns, from one more pass over the file: 8 bytes a record and column.
@@ -7,7 +8,7 @@ struct KeyCensus {
         var count: Int = 0
         /// The first few lines.
         var lines: [Int] = []
-        /// Some cell has a text that no key may have, such as one with hidden characters.
+        /// Some cell has a text that no key may have, such as one that is too long or has hidden characters.
         var hasInvalid: Bool = false
 
         /// The lines as a message lists them.
@@ -82,7 +83,8 @@ struct KeyCensus {
             if let nulls, Words.isNullOutsideTexts(text) || nulls.contains(where: { $0.utf8.elementsEqual(text) }) {
                 return empty
             }
-            if text[0] != Apostrophe.byte, text.allSatisfy({ $0 < 0x80 && $0 >= 0x20 }) { return KeyHashes.hash(text) }
+            let isPlain: Bool = text[0] != Apostrophe.byte && text.allSatisfy { $0 < 0x80 && $0 >= 0x20 }
+            if isPlain, text.count <= Limits.recordKeyBytes { return KeyHashes.hash(text) }
             return (try? keyText.key(.string, text)).map { KeyHashes.hash($0) } ?? invalid
         }
     }

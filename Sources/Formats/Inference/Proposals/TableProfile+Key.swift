@@ -7,14 +7,10 @@ extension TableProfile {
         case date, amount
     }
 
-    /// A longer value is prose, and few of them would exceed a key.
-    private static let partBytesMax = 250
-
     /// The column's rank; nil for a column that cannot be a part of the key.
     func rank(_ index: Int) -> Rank? {
         let (title, column) = (titles[index], columns[index])
-        guard !numbersRows(index), !title.isRowNumber, column.values > 0, !column.hasNoKind, column.lists.arrays == 0,
-            column.bytesMax <= Self.partBytesMax
+        guard !numbersRows(index), !title.isRowNumber, column.values > 0, !column.hasNoKind, column.lists.arrays == 0
         else { return nil }
         if title.isTelephone { return .telephone }
         if title.isCode || title.meanings.contains(.registerCode) { return .titledCode }
