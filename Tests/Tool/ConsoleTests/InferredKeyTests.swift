@@ -27,6 +27,24 @@ import Testing
         #expect(file.warned.contains("ten, which is invalid") == !fits)
     }
 
+    @Test(arguments: ["\n", "\r\n", " \n\n\u{A0}"])
+    func aLineBreakInANameIsASpace(_ gap: String) throws {
+        let file = try InferredFile.of("Tên dự án,Xã\nMở chợ,An\n\"Xây mới\(gap)trạm bơm\",An\n\"Sửa\(gap)cầu\",An\n")
+        #expect(file.storedKeys == ["Mở chợ", "Xây mới trạm bơm", "Sửa cầu"])
+        #expect(file.warned.contains("line breaks in keys as spaces in column \"Tên dự án\" (first in line 3)"))
+    }
+
+    /// An import must find the records that release 0.5.0 stored under these keys.
+    @Test(arguments: [("a  b", false), ("a\u{A0}b", false), ("a \u{3000}b", false), ("a\r\nb", true), (" a\nb", true)])
+    func storedKeysKeepTheirWhiteSpace(_ key: String, _ isExact: Bool) throws {
+        var reading: Reading = Reading(columns: [])
+        reading.isExact = isExact
+        let made: [UInt8] = try Array(key.utf8).withUnsafeBytes {
+            try KeyText(reading: reading, digits: 0).key(.text, $0)
+        }
+        #expect(made == Array(key.utf8))
+    }
+
     @Test func aPersonsCodeIsPreferredToWhatIsUniqueByChance() throws {
         let text: String = (1...4).map { "Nguyễn Văn An,2\($0)/03/1980,02408000124\($0)\n" }.joined()
         #expect(try InferredFile.of(text).keyColumns == "column_3")

@@ -70,6 +70,10 @@ package struct KeyText: Sendable {
         guard string.withUTF8({ $0.elementsEqual(text) }) else {
             throw Failure(rule: .notUTF8, message: "the key is not UTF-8")
         }
+        if !reading.isExact, Self.hasLineBreak(text) {
+            string = Self.oneLine(text)
+            guard !string.isEmpty else { throw .missing }
+        }
         if !TextRules.isNFC(string) {
             guard !reading.isExact || reading.normalises else {
                 throw Failure(rule: .keyNotNFC, message: SchemaRule.notNFC.text)
@@ -86,5 +90,15 @@ package struct KeyText: Sendable {
         }
         guard string.utf8.count <= Limits.recordKeyBytes else { throw .tooLong }
         return Array(string.utf8)
+    }
+
+    static func hasLineBreak(_ text: UnsafeRawBufferPointer) -> Bool { text.contains { $0 == 0x0A || $0 == 0x0D } }
+
+    /// The text with one space for each line break and the white space around it. Keys are stored, so any other white
+    /// space must stay as it is.
+    private static func oneLine(_ text: UnsafeRawBufferPointer) -> String {
+        text.split { $0 == 0x0A || $0 == 0x0D }
+            .map { String(decoding: UnsafeRawBufferPointer(rebasing: $0).trimmed, as: UTF8.self) }
+            .filter { !$0.isEmpty }.joined(separator: " ")
     }
 }

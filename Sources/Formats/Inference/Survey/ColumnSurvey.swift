@@ -45,6 +45,8 @@ struct ColumnSurvey {
 
     /// The first line with a text that is written as an export writes it, and loses white space or `="…"`.
     private(set) var shortenedLine = 0
+    /// The first line with a line break inside a key.
+    private(set) var wrappedKeyLine: Int = 0
 
     /// The first line with a number of JSON like `500.000`, in a field that has no third place.
     private(set) var groupedLine = 0
@@ -70,7 +72,9 @@ struct ColumnSurvey {
         case .none: return
         case .unknown: return count(kind == .formattedNumber ? FormattedNumber(text).number : text)
         case .key where kind == .formattedNumber: add(formatted: text, line)
-        case .key: if kind == .roundedNumber { texts.addRounded(line: line) } else { add(text: text, kind, line) }
+        case .key:
+            if wrappedKeyLine == 0, KeyText.hasLineBreak(text) { wrappedKeyLine = line }
+            if kind == .roundedNumber { texts.addRounded(line: line) } else { add(text: text, kind, line) }
         case let .field(field):
             switch kind {
             case .text, .quoted, .string: add(text, kind, field, line)
