@@ -45,6 +45,14 @@ import Testing
         #expect(made == Array(key.utf8))
     }
 
+    @Test(arguments: ["Số", "Thứ tự", "Mã", "ID", "STT"], [true, false])
+    func aKeyThatCountsTheRowsIsNamed(_ title: String, _ counts: Bool) throws {
+        let text: String = table("\(title),Loại", rows: 5) { "\(counts ? $0 : $0 * 7),a" }
+        let file = try InferredFile.of(text) { $0.keyColumns = title == "STT" ? [title] : [] }
+        #expect(file.records.count == 5)
+        #expect(file.warned.contains("the key may only count the rows (\(file.keyColumns))") == counts)
+    }
+
     @Test func aPersonsCodeIsPreferredToWhatIsUniqueByChance() throws {
         let text: String = (1...4).map { "Nguyễn Văn An,2\($0)/03/1980,02408000124\($0)\n" }.joined()
         #expect(try InferredFile.of(text).keyColumns == "column_3")

@@ -50,6 +50,11 @@ extension DatasetInference {
         }
         try setLengths(&proposal.fields)
         if !isGiven { proposal.remarks[proposal.keyName, default: []].insert(contentsOf: keyRemarks(key), at: 0) }
+        let counters: String = key.filter(profile.countsRows).map { names[$0] }.joined(separator: ",")
+        if !counters.isEmpty {
+            proposal.warnings.append(
+                "the key may only count the rows (\(counters)), and a renumbered file would overwrite other records")
+        }
         proposal.classify(by: profile.subject, names: names, key: key)
         describe(in: &proposal, kept: kept)
         return proposal

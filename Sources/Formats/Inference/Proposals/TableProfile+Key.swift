@@ -28,6 +28,11 @@ extension TableProfile {
         columns.indices.compactMap { index in rank(index).map { ($0, index) } }.sorted { $0 < $1 }.map(\.1)
     }
 
+    /// Whether the column only counts the records, whatever its title.
+    func countsRows(_ index: Int) -> Bool {
+        columns[index].values > 0 && (columns[index].countsRows || index == 0 && firstCells.isCounting)
+    }
+
     /// Whether the column only counts the records, under no title or a usual one.
     func numbersRows(_ index: Int) -> Bool {
         if index == 0, titles[0].written.isEmpty, firstCells.isCounting { return true }
