@@ -75,6 +75,21 @@ import Testing
         #expect(file.proposal.rejected == [])
     }
 
+    @Test(arguments: [
+        ("DonGia", ["440", "2350000"], ValueKind.int64), ("DonGia", ["-3", ""], .int64), ("MaXa", ["71", "9"], .string),
+        ("v", ["007", "12"], .string), ("v", ["2400123456", "2400123457"], .string),
+        ("group_key_2", ["213", "24"], .string),
+    ])
+    func digitsAreJudgedAlikeInJSONAndCSV(_ title: String, _ cells: [String], _ kind: ValueKind) throws {
+        let csv: String = "ma,\(title)\n" + cells.enumerated().map { "K\($0),\($1)\n" }.joined()
+        let json: String = cells.enumerated().map { #"{"ma":"K\#($0)","\#(title)":"\#($1)"}"# + "\n" }.joined()
+        for text in [csv, json] {
+            let file = try InferredFile(text: text)
+            #expect(file.proposal.fields.map(\.kind) == [kind])
+            #expect(file.records.map { $0.values[0].1.text ?? "" } == cells)
+        }
+    }
+
     @Test func zerosAtTheEndAreDroppedOnlyWhereTheySayNothing() throws {
         #expect(try InferredFile(text: "ma,v\nA,2.0\nB,1.25\n").proposal.fields.map(\.kind) == [.double])
         var options = ReadingHints()

@@ -57,7 +57,7 @@ extension ColumnTitle {
         """
         ma so, mst, so giay, so gp, so gcn, so hieu, so dang ky, so dkkd, so ho so, so quyet dinh, so chung chi,
         bien so, ky hieu, sku, isbn, zip, postcode, chung minh, dinh danh, ho chieu, passport, so the, so tai khoan,
-        stk, so bhxh, so bhyt
+        stk, so bhxh, so bhyt, group key
         """)
     private static let places: [[String]] = phrases(
         """

@@ -76,7 +76,7 @@ struct KindChoice {
         } else if column.distantDates * 2 >= values {
             remark("Text, because the digits may be codes.")
         } else if numbers.count == values {
-            guard !column.hasLongCodes, numbers.strings == 0 && !numbers.hasCapitalExponent || numbers.hasSigns else {
+            guard !column.hasLongCodes, !numbers.hasCapitalExponent || numbers.hasSigns else {
                 return remark("Text, because the digits may be codes.")
             }
             chooseNumber()

@@ -13,8 +13,7 @@ struct NumberProfile {
     private(set) var needsDouble = false
     /// A spreadsheet has dropped the last digits of some number.
     private(set) var hasRounded = false
-    /// Numbers that are texts by the file's own word, and whether any text has a point or a comma.
-    private(set) var strings = 0
+    /// Some text has a point or a comma.
     private(set) var hasSigns = false
     /// `"1.250"` in needless quotation marks, which an import may take for a fraction whatever the options say.
     private(set) var hasQuotedPoint = false
@@ -66,7 +65,6 @@ struct NumberProfile {
         let number = NumberText(AmountText(cell)?.number ?? cell)
         count += 1
         evidence.add(cell, Self.field, line: line)
-        if kind == .string { strings += 1 }
         if number.hasSign {
             hasSigns = true
             shapes.add(cell)
