@@ -7,8 +7,8 @@ struct MeasuredProgram {
     private let bytes: Data
 
     /// This program, and those of Kho that it starts out of the folder. One that is not there is left out.
-    static func all(of folder: String = Places.programs) -> [MeasuredProgram] {
-        [folder + "/kho", folder + "/khod", Places.program].compactMap { MeasuredProgram(at: $0) }
+    static func all(of folder: String = Places.programs, startsKho: Bool = true) -> [MeasuredProgram] {
+        ((startsKho ? [folder + "/kho", folder + "/khod"] : []) + [Places.program]).compactMap { MeasuredProgram(at: $0) }
     }
 
     /// Nil if there is none.

@@ -25,7 +25,7 @@ struct CalibrateCommand: AsyncParsableCommand {
 
     func run() async throws {
         let shapes = try shapes.split(separator: ",").map { try LoadShape(String($0)) }
-        let environment = try placement.apply(to: MeasureOptions.environment())
+        let environment = try placement.apply(to: MeasureOptions.environment(startsKho: false))
         try await Stage.whileSet {
             var calibration = options.calibration(environment)
             var runs = ComparedRuns(of: environment, rounds: rounds, folder: try options.checkedFolder("calibration"))

@@ -26,7 +26,7 @@ struct EngineCommand: AsyncParsableCommand {
     func run() async throws {
         let folder = folder
         try Destination.check(folder)
-        let result = try await EngineStage.measure(records: records, rounds: rounds, seconds: seconds, writes: true, MeasureOptions.environment(), to: folder)
+        let result = try await EngineStage.measure(records: records, rounds: rounds, seconds: seconds, writes: true, MeasureOptions.environment(startsKho: false), to: folder)
         EngineStage.show(result)
         Output.aims(result.aims)
         Output.say("written to \(folder); read \(folder)/report.html")

@@ -50,9 +50,11 @@ struct MeasureOptions: ParsableArguments {
     func calibration(_ environment: RunEnvironment) -> Calibration { Calibration(of: .init(environment, threads: threads(on: environment))) }
 
     /// Looks at the machine; says at once what spoils every figure.
-    static func environment() -> RunEnvironment {
+    ///
+    /// - Parameter startsKho: whether nodes are started here. Only then are their programs hashed, which takes seconds.
+    static func environment(startsKho: Bool = true) -> RunEnvironment {
         var environment = EnvironmentProbe.look(folder: FileManager.default.temporaryDirectory.path, checkout: Places.checkout)
-        let programs = MeasuredProgram.all()
+        let programs = MeasuredProgram.all(startsKho: startsKho)
         environment.programs = programs.map(\.description)
         environment.programsAreOlderThanSources = Places.checkout.map { checkout in programs.contains { $0.isOlder(thanSourcesIn: checkout) } }
         for warning in Warnings.of(environment) { Output.say("warning: \(warning)") }

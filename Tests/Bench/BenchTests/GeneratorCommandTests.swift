@@ -80,6 +80,8 @@ import Testing
         #expect(run.status == 0 && run.output.contains("which this one replaces"), "\(run.errors)")
         let names = try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted()
         #expect(names == ["get.hgrm", "mine.hgrm", "report.html", "series.csv", "summary.json"])
+        let hashed: [String] = try ResultFolder.run(at: folder.path).environment.programs ?? []
+        #expect(hashed.map { String($0.prefix { $0 != " " }) } == ["kho-bench"])
     }
 
     @Test func ctrlCKeepsWhatWasMeasured() async throws {
