@@ -26,9 +26,13 @@ struct FailOptions: ParsableArguments {
         }
     }
 
-    /// The result with the verdict of each limit.
+    /// The result with the verdict of each limit, and with a failed check if nothing was measured and nothing says why.
     func judged(_ result: RunResult) throws -> RunResult {
         var judged: RunResult = result
+        if result.own.allSatisfy({ $0.count == 0 }), result.stopped == nil, result.checks.allSatisfy(\.passed) {
+            let detail: String = "none was answered in the measured time; check the target, or raise --seconds"
+            judged.checks.append(CheckResult(name: "requests succeeded", passed: false, detail: detail))
+        }
         judged.limits = failAt.isEmpty ? nil : try limits().map { $0.judge(result) }
         return judged
     }

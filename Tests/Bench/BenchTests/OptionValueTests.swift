@@ -60,6 +60,16 @@ import Testing
         #expect(found == status)
     }
 
+    @Test func aRunWithoutAnAnswerFailsUnlessItWasStopped() throws {
+        let options: FailOptions = try FailOptions.parse([])
+        var silent: RunResult = run
+        try options.judged(silent).conclude()
+        for index in silent.operations.indices { silent.operations[index].count = 0 }
+        #expect(throws: ExitCode.failure) { try options.judged(silent).conclude() }
+        silent.stopped = "--stop-at"
+        #expect(throws: StopOptions.exitCode) { try options.judged(silent).conclude() }
+    }
+
     @Test func anOutageDoesNotHideBehindFewRequests() throws {
         var (closed, open): (RunResult, RunResult) = (run, run)
         var series: SecondSeries = SecondSeries(seconds: 2)
