@@ -8,11 +8,16 @@ import Core
 /// `kho-bench run`
 struct RunCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "run", abstract: "Starts one target, loads it, gives it one load, and writes a folder of what was found.",
+        commandName: "run", abstract: "Measures one load on your cluster, or on a target that it starts, and writes a report.",
         discussion: """
+            To measure your own cluster, after prepare and load:
+
+              kho-bench run --endpoints q1:7400 --certificates bench --shape open-1000
+
+            Without --endpoints it starts --target on this machine and loads it first.
+
             A shape is connections by depth, as 64x16: a closed load, in which a request follows an answer. open-5000 is an open load of 5,000 requests \
-            a second that are sent when they are due, whether answers come or not; latency counts from when they were due. With --endpoints it measures \
-            a running cluster instead, after prepare and load.
+            a second that are sent when they are due, whether answers come or not; latency counts from when they were due.
 
             Exit status: 1 after an error or a failed check, 2 by --stop-at, 3 by --fail-at, 130 after Ctrl-C, which keeps what was measured.
             """)
