@@ -53,6 +53,17 @@ import Testing
         #expect(file.warned.contains("the key may only count the rows (\(file.keyColumns))") == counts)
     }
 
+    @Test(arguments: [true, false])
+    func longTextsAreTheLastResort(_ isUnique: Bool) throws {
+        let prose: String = String(repeating: "theo quy định ", count: 18)
+        let text: String = table("Thủ tục,Căn cứ,Nhóm,Đợt", rows: 8) {
+            "\(prose)\(isUnique ? $0 : $0 / 2),\(prose)\($0 % 2),nhóm \($0 / 2),đợt \($0 % 2)"
+        }
+        let file = try InferredFile.of(text)
+        #expect(file.keyColumns == "nhom,dot")
+        #expect(file.records.count == 8)
+    }
+
     @Test func aPersonsCodeIsPreferredToWhatIsUniqueByChance() throws {
         let text: String = (1...4).map { "Nguyễn Văn An,2\($0)/03/1980,02408000124\($0)\n" }.joined()
         #expect(try InferredFile.of(text).keyColumns == "column_3")

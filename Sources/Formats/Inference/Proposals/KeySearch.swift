@@ -1,3 +1,4 @@
+import Core
 import Tabular
 
 /// Chooses the key from all records of a table: one column, or several that are unique together.
@@ -23,10 +24,12 @@ struct KeySearch {
     private static let recordsPerLoss: Int = 20
     /// The records that show whether a code is worth a pass of its own.
     private static let sampledRecords: Int = 4_096
+    /// A column with a longer value may be prose, and two of them may exceed a key. It is the last resort.
+    private static let shortBytesMax: Int = 250
 
     private let profile: TableProfile
     private let names: [String]
-    private let ranked: [Int]
+    private var ranked: [Int]
     private let lossMax: Int
     /// The last pass, which later questions use if it has their columns.
     private var census: KeyCensus?
@@ -41,8 +44,15 @@ struct KeySearch {
     /// Throws if every key would lose more than a few records.
     mutating func choice() throws(FileRefusal) -> Choice {
         if let codes = try objectCodes() { return Choice(columns: codes) }
-        var best: Candidate = try withoutGaps()
-        if best.loss.count > 0 { best = try withGaps(best) }
+        let all: [Int] = ranked
+        let short: [Int] = all.filter { profile.columns[$0].bytesMax <= Self.shortBytesMax }
+        var best: Candidate = try search(among: short)
+        if best.loss.count > 0, short != all {
+            let long: Candidate = try search(among: all)
+            if long.loss.count < best.loss.count, best.loss.count > lossMax || !mayOverflow(long.columns) {
+                best = long
+            }
+        }
         guard !best.columns.isEmpty else {
             throw FileRefusal(
                 "no column can be the key",
@@ -66,6 +76,18 @@ struct KeySearch {
                 "the key has what may be amounts (\(list(amounts))), and a corrected amount would make a second record")
         }
         return choice
+    }
+
+    private mutating func search(among columns: [Int]) throws(FileRefusal) -> Candidate {
+        ranked = columns
+        let best: Candidate = try withoutGaps()
+        return best.loss.count > 0 ? try withGaps(best) : best
+    }
+
+    /// Whether the parts may be too long together, which a census does not see.
+    private func mayOverflow(_ parts: [Int]) -> Bool {
+        let bytes: Int = parts.reduce(parts.count - 1) { $0 + profile.columns[$1].bytesMax }
+        return parts.count > 1 && bytes > Limits.recordKeyBytes
     }
 
     /// The codes under which JSON has its objects, unless they only count objects that have a code of their own.
