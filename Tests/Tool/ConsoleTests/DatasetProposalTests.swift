@@ -76,8 +76,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ("DonGia", ["440", "2350000"], ValueKind.int64), ("DonGia", ["-3", ""], .int64), ("MaXa", ["71", "9"], .string),
-        ("v", ["007", "12"], .string), ("v", ["2400123456", "2400123457"], .string),
+        ("DonGia", ["440", "2350000"], ValueKind.int64), ("DonGia", ["-3", ""], .int64),
+        ("MaXa", ["71", "9"], .string), ("v", ["007", "12"], .string), ("v", ["2400123456", "2400123457"], .string),
         ("group_key_2", ["213", "24"], .string),
     ])
     func digitsAreJudgedAlikeInJSONAndCSV(_ title: String, _ cells: [String], _ kind: ValueKind) throws {

@@ -47,7 +47,7 @@ import Testing
 
     @Test(arguments: ["Số", "Thứ tự", "Mã", "ID", "STT"], [true, false])
     func aKeyThatCountsTheRowsIsNamed(_ title: String, _ counts: Bool) throws {
-        let text: String = table("\(title),Loại", rows: 5) { "\(counts ? $0 : $0 * 7),a" }
+        let text: String = table("\(title),Loại", rows: 5) { "\(counts ? $0 : $0 * 7)\(title == "Số" ? "." : ""),a" }
         let file = try InferredFile.of(text) { $0.keyColumns = title == "STT" ? [title] : [] }
         #expect(file.records.count == 5)
         #expect(file.warned.contains("the key may only count the rows (\(file.keyColumns))") == counts)
