@@ -93,6 +93,16 @@ import Testing
         #expect(file.assumptions.last?.commandLine.hasSuffix("as one quoted cell (first in line 2)") == true)
     }
 
+    @Test func linesBetweenStrayQuotationMarksAreNoKey() throws {
+        #expect(try oddRows("Mã số,ten\nA1,a\n\"A2,a\nA3,b\nA4\",b\nA5,c\n") == "!3")
+    }
+
+    @Test func aKeyThatMayBeStoredWithItsLineBreakIsReportedAndKeptFromAMirror() throws {
+        let file = try surveyed("ma_so,ten\nA1,An\n\"A\n2\",Hà\n")
+        for key in ["A 2", "A\n2"] { #expect(file.keys.contains(Array(key.utf8))) }
+        #expect(file.shortenedLine == 3)
+    }
+
     @Test(arguments: [
         #"{"total":200,"page":1,"data":[{"ma_so":"A"}]}"#, #"{"data":[{"ma_so":"A"}],"meta":{"total_pages":2}}"#,
         #"{"data":[{"ma_so":"A"}],"next":"?page=2"}"#, #"{"hasMore":true,"data":[{"ma_so":"A"}]}"#,

@@ -32,6 +32,9 @@ import Testing
         let file = try InferredFile.of("Tên dự án,Xã\nMở chợ,An\n\"Xây mới\(gap)trạm bơm\",An\n\"Sửa\(gap)cầu\",An\n")
         #expect(file.storedKeys == ["Mở chợ", "Xây mới trạm bơm", "Sửa cầu"])
         #expect(file.warned.contains("line breaks in keys as spaces in column \"Tên dự án\" (first in line 3)"))
+        let joined = try InferredFile.of("Xã,Tên\nAn,Chợ\nAn,\"Trạm\(gap)bơm\"\n") { $0.keyColumns = ["xa", "ten"] }
+        #expect(joined.storedKeys == ["An~Chợ", "An~Trạm bơm"])
+        #expect(joined.warned.contains("line breaks in keys as spaces"))
     }
 
     /// An import must find the records that release 0.5.0 stored under these keys.

@@ -45,7 +45,8 @@ struct ColumnSurvey {
 
     /// The first line with a text that is written as an export writes it, and loses white space or `="…"`.
     private(set) var shortenedLine = 0
-    /// The first line with a line break inside a key.
+    /// Whether the column is the key or a part of it, and then the first line with a line break inside its cell.
+    let isInKey: Bool
     private(set) var wrappedKeyLine: Int = 0
 
     /// The first line with a number of JSON like `500.000`, in a field that has no third place.
@@ -53,8 +54,9 @@ struct ColumnSurvey {
     /// The first line with a day whose number is a year from 1900 to 2100, as if that was typed into a cell for dates.
     private(set) var yearLine = 0
 
-    init(_ column: Reading.Column, codeDigits: Int) {
+    init(_ column: Reading.Column, codeDigits: Int, isInKey: Bool = false) {
         self.column = column
+        self.isInKey = isInKey
         self.codeDigits = codeDigits
     }
 
@@ -66,15 +68,14 @@ struct ColumnSurvey {
         guard !text.isEmpty else { return }
         if let rest = Apostrophe.removed(from: text) { (text, hasApostrophes) = (rest, true) }
         if firstLine == 0 { firstLine = line }
+        if isInKey, wrappedKeyLine == 0, KeyText.hasLineBreak(text) { wrappedKeyLine = line }
         // Rejected, and no evidence of how values are written.
         if Words.isWithheld(text) { return }
         switch column.target {
         case .none: return
         case .unknown: return count(kind == .formattedNumber ? FormattedNumber(text).number : text)
         case .key where kind == .formattedNumber: add(formatted: text, line)
-        case .key:
-            if wrappedKeyLine == 0, KeyText.hasLineBreak(text) { wrappedKeyLine = line }
-            if kind == .roundedNumber { texts.addRounded(line: line) } else { add(text: text, kind, line) }
+        case .key: if kind == .roundedNumber { texts.addRounded(line: line) } else { add(text: text, kind, line) }
         case let .field(field):
             switch kind {
             case .text, .quoted, .string: add(text, kind, field, line)

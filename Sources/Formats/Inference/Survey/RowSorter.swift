@@ -10,6 +10,7 @@ struct RowSorter {
         case footer = "the row looks like a signature, a note or a title, not like a record"
         case header = "the row names the columns again"
         case numbering = "the row looks like the numbers of the columns"
+        case swallowing = "the key has several lines that look like records; is a quotation mark misplaced?"
     }
 
     private let layout: FileLayout

@@ -123,9 +123,10 @@ struct Survey {
                 sorter?.skip(to: end)
             } else if let aside = try sorter?.sort(row, end: end) {
                 asides.append((row.line, aside))
+            } else if end > row.line + 1, addSwallowedKeys(row), hasWrappedKey(row) {
+                asides.append((row.line, .swallowing))
             } else {
                 add(row)
-                if end > row.line + 1 { addSwallowedKeys(row) }
             }
         }
         // That the row only numbers the columns is a guess, for which no record may be removed.
@@ -166,6 +167,7 @@ struct Survey {
             reading.dropsApostrophes = layout.dropsApostrophes(names)
             keyText = KeyText(reading: reading, digits: options.digits.value(column.name, names.keyName) ?? 0)
         }
+        let isInKey: Bool = keyParts?.contains(column.target) ?? (column.target == .key)
         var digits = codeDigits.of(column.target)
         if column.target == .key, let keyParts {
             column.target = .field(keyParts.fields[0])
@@ -176,7 +178,7 @@ struct Survey {
         {
             digits = codeDigits.parts[part]
         }
-        columns.append(ColumnSurvey(column, codeDigits: digits))
+        columns.append(ColumnSurvey(column, codeDigits: digits, isInKey: isInKey))
     }
 
     /// The survey with a last column for the joined key, which has no cells in the file.
@@ -225,15 +227,21 @@ struct Survey {
         if totalLine == 0 { oddRows?.add(row) }
     }
 
-    /// That the lines of a cell are no records is a guess, for which no record may be removed.
-    private mutating func addSwallowedKeys(_ row: FileRow) {
+    /// That the lines of a cell are no records is a guess, for which no record may be removed. Returns whether
+    /// they look like records.
+    private mutating func addSwallowedKeys(_ row: FileRow) -> Bool {
         guard let keyColumn, keyColumn < row.cells.count, let separator = layout.separator,
             let lines = row.swallowedLines(separator: separator)
-        else { return }
+        else { return false }
         if swallowingLine == 0 { swallowingLine = row.line }
         for line in lines {
             if let key = line[keyColumn].withUnsafeBytes({ try? keyText.key(.text, $0) }) { keys.insert(key) }
         }
+        return true
+    }
+
+    private func hasWrappedKey(_ row: FileRow) -> Bool {
+        columns.indices.contains { columns[$0].isInKey && row.withText(at: $0, KeyText.hasLineBreak) }
     }
 
     /// Whether the row has the word for a total instead of a key, and besides only numbers or counts: `3 cơ sở`.
@@ -262,6 +270,8 @@ struct Survey {
         } else if let key = try? keyText.key(kind, text) {
             keys.insert(key)
             order?.add(key)
+            // A record may be stored with the line break, and a mirror must not remove it.
+            if KeyText.hasLineBreak(text) { keys.insert(text) }
         }
     }
 

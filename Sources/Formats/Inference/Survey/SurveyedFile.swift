@@ -55,7 +55,8 @@ package struct SurveyedFile {
         let mayBeOwn =
             parts == nil && layout.encoding == .utf8
             && columns.allSatisfy { names.exactTarget(of: $0.name) != .unknown }
-        shortenedLine = mayBeOwn ? survey.columns.map(\.shortenedLine).filter { $0 > 0 }.min() : nil
+        let changed: [Int] = survey.columns.flatMap { [$0.shortenedLine, $0.wrappedKeyLine] }
+        shortenedLine = mayBeOwn ? changed.filter { $0 > 0 }.min() : nil
         self.layout = layout
         self.names = names
         (rows, lastLine) = (survey.rows, survey.lastLine)
