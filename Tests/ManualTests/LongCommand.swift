@@ -142,14 +142,14 @@ struct LongCommand {
         .read("kho-bench clean \(cluster)", since: running),
         .shortened(
             "kho-bench run --target kho --workload lgsp-lookup --shape 64x16",
-            to: "kho-bench run --target kho --workload lgsp-lookup --shape 4x4 \(few)", since: records),
+            to: "kho-bench run --target kho --workload lgsp-lookup --shape open-100 \(few)", since: records),
         .shortened(
             "kho-bench run --shape 64x64 --profile",
             to: "! command -v perf || kho-bench run --shape 4x4 --profile --records 1000 --warm-up 0 --seconds 2",
             since: "\(records); perf is not on every machine"),
         .shortened(
             "kho-bench run --query-nodes 3 --shape 64x64",
-            to: "kho-bench run --query-nodes 3 --shape 4x4 \(few)", since: records),
+            to: "kho-bench run --query-nodes 3 --shape open-100 \(few)", since: records),
         .shortened(
             "kho-bench compare --target kho,redis-tls --shapes 1x1,64x64",
             to: "kho-bench compare --target kho,null --shapes 1x1,4x4 --rounds 1 \(few)",
@@ -167,7 +167,7 @@ struct LongCommand {
         .shortened("kho-bench engine --records 1000000 --rounds 5 --seconds 2", to: engine, since: records),
         .shortened(
             "kho-bench report FOLDER",
-            to: "kho-bench run --target null --shape 1x1 --out FOLDER \(few) && kho-bench report FOLDER",
+            to: "kho-bench run --target null --shape open-100 --out FOLDER \(few) && kho-bench report FOLDER",
             since: "it needs a result"),
         .shortened(
             "kho-bench diff A B",

@@ -67,7 +67,7 @@ import Testing
         for name in ["summary.json", "put.hgrm", "mine.hgrm"] {
             try Files.write("earlier", to: "\(folder.path)/\(name)")
         }
-        let words = ["run"] + Self.small + ["--shape", "1x1", "--seconds", "0.1", "--out"]
+        let words = ["run"] + Self.small + ["--shape", "open-1000", "--seconds", "0.1", "--out"]
         let refused = try ChildProcess.run(program, words + [folder.path + "/mine.hgrm/r"])
         #expect(refused.status == 1 && !refused.output.contains("loaded"))
         #expect(refused.errors.contains("mine.hgrm/r cannot be written: Not a directory"), "\(refused.errors)")
