@@ -1,4 +1,4 @@
-"""kho-copy finds the settings that kho finds."""
+"""The Python client, and so kho-copy, finds the settings that kho finds."""
 
 import json
 import os
@@ -6,8 +6,9 @@ import subprocess
 import unittest
 from unittest import mock
 
+import kho
 from cluster import folder
-from kho_copy import contexts
+from kho_copy.credentials import Credentials
 from kho_copy.messages import Failure
 
 FILE = """current = "a"
@@ -36,8 +37,9 @@ class Contexts(unittest.TestCase):
         for variables in ({}, {"KHO_CONTEXT": "b"}, {"KHO_ENDPOINTS": "x, y:2", "KHO_CERT": "c", "KHO_KEY": "k"}):
             os.environ |= variables
             rows = json.loads(subprocess.check_output(["kho", "context", "show", "-o", "json"]))["settings"]
-            shown = {row["setting"]: row["value"] for row in rows if row["setting"] in contexts.VARIABLES}
-            self.assertEqual(contexts.settings(None), shown)
+            names = {"endpoints": "nodes", "certificate": "certificate", "key": "key", "ca": "authority"}
+            shown = {names[row["setting"]]: row["value"] for row in rows if row["setting"] in names}
+            self.assertEqual(kho.context(), shown)
 
     def test_a_wrong_file_is_refused(self):
         for old, new, reason in [
@@ -48,6 +50,6 @@ class Contexts(unittest.TestCase):
             ("key =", "#", "belong together"),
         ]:
             self.path.write_text(FILE.replace(old, new))
-            self.assertRaisesRegex(Failure, reason, contexts.settings, None)
+            self.assertRaisesRegex(kho.Invalid, reason, kho.context)
         os.environ["LANG"] = "vi_VN.UTF-8"
-        self.assertRaisesRegex(Failure, "không có ngữ cảnh", contexts.settings, "c")
+        self.assertRaisesRegex(Failure, "không có ngữ cảnh", Credentials, "c", None)

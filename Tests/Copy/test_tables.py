@@ -104,8 +104,11 @@ class Tables:
         self.database.run("CREATE UNIQUE INDEX mine ON copy (string)")
         self.owner.batch([kho.Delete(self.code, "00"), kho.Put(self.code, "new", {"string": "07600"})])
         before = self.rows()
-        self.assertNotIn("07600", self.copy("--follow", status=74))
-        self.assertEqual(self.rows(), before)
+        for options in (["--follow"], ["--anew"]):
+            messages = self.copy(*options, status=74)
+            self.assertNotIn("07600", messages)
+            self.assertIn("drop that index", messages)
+            self.assertEqual((self.rows(), self.progress()["state"]), (before, "stale"))
         self.database.run("DROP INDEX mine")
         self.copy_and_check()
 

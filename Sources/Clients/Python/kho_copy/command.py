@@ -9,9 +9,9 @@ from typing import NoReturn
 
 import kho
 
-from . import contexts
 from .columns import NAME_BYTES_MAX, is_name
 from .copier import Copier, Options
+from .credentials import Credentials
 from .database import Database
 from .messages import Exit, Failure, Transient, localized, report
 from .postgresql import PostgreSQL
@@ -35,7 +35,7 @@ def main() -> int:
 
 
 def _run(options: Options) -> None:
-    settings = contexts.settings(options.context)
+    credentials = Credentials(options.context, options.token_file)
     has_started, seconds, reported = False, RETRY_SECONDS_MIN, ""
     while True:
         copier = None
@@ -43,7 +43,7 @@ def _run(options: Options) -> None:
             # Each attempt reads its progress again: a commit whose answer was lost may have taken effect.
             with contextlib.closing(_open(options.url)) as database:
                 target = Target(database, options.table, options.dataset)
-                copier, has_started = Copier(lambda: contexts.client(settings), target, options), True
+                copier, has_started = Copier(credentials, target, options), True
                 return copier.run()
         except Transient as failure:
             # At the start, a wrong password or a second kho-copy is likelier than an outage.
@@ -100,6 +100,12 @@ def _parser() -> _Parser:
     add("dataset", "dataset code", "mã tập dữ liệu", "DATASET")
     add("url", urls, urls, "URL")
     add("--context", "context of kho (default: the current one)", "ngữ cảnh của kho (mặc định: hiện tại)", "NAME")
+    add(
+        "--token-file",
+        "with a gateway's certificate, the token of the system that copies",
+        "với chứng thư của cổng kết nối, token của hệ thống cần sao chép",
+        "FILE",
+    )
     add("--table", "table (default: the code, with _ for - and .)", "bảng (mặc định: mã, thay - và . bằng _)", "NAME")
     add("--follow", "keep going, also through outages and pauses", "chạy tiếp, kể cả khi có sự cố hay tạm ngừng")
     add(

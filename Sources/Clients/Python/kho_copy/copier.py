@@ -2,12 +2,13 @@
 
 import itertools
 import time
-from collections.abc import Callable, Iterator
+from collections.abc import Iterator
 from dataclasses import dataclass
 
 import kho
 
 from .columns import described
+from .credentials import Credentials
 from .messages import Exit, Failure, Transient, report, wordings
 from .target import Target
 
@@ -30,6 +31,7 @@ class Options:
     url: str
     table: str
     context: str | None
+    token_file: str | None
     follow: bool
     interval: int
     delete_when_revoked: bool
@@ -41,8 +43,10 @@ class Options:
 class Copier:
     """Works until the copy is whole, or with `--follow` until something fails."""
 
-    def __init__(self, connect: Callable[[], kho.Client], target: Target, options: Options) -> None:
-        self._connect = connect
+    def __init__(self, credentials: Credentials, target: Target, options: Options) -> None:
+        self._credentials = credentials
+        #: Of the current connection.
+        self._client: kho.Client
         self._target = target
         self._progress = target.progress
         self._options = options
@@ -51,6 +55,20 @@ class Copier:
 
     def run(self) -> None:
         """Raises `Failure` for every error of the cluster or the database."""
+        try:
+            # An answer that cannot be stored would count against a daily limit at each try.
+            self._target.check_writable()
+            self._run()
+        except Failure:
+            self._target.mark_stale()
+            raise
+
+    @property
+    def _caller(self) -> kho.Caller:
+        token = self._credentials.token
+        return (self._client.as_(token) if token else self._client).stating(self._options.purpose, self._options.case)
+
+    def _run(self) -> None:
         try:
             try:
                 self._copy()
@@ -67,26 +85,35 @@ class Copier:
             raise Failure(Exit.DENIED if is_unknown else Exit.FAILURE, *wordings(error)) from None
 
     def _copy(self) -> None:
-        with self._connect() as client:
-            caller = client.stating(self._options.purpose, self._options.case)
-            self._origin(caller)
+        """Goes on with the next token when one expires."""
+        self._credentials.renew()
+        while True:
             try:
-                for answer in self._answers(caller):
-                    self._store(caller, answer)
+                return self._copy_on_one_client()
+            except kho.Unauthenticated:
+                if not self._credentials.renew():
+                    raise
+
+    def _copy_on_one_client(self) -> None:
+        with self._credentials.client() as self._client:
+            self._origin()
+            try:
+                for answer in self._answers():
+                    self._store(answer)
                     if answer.whole and not self._options.follow:
                         return
             except kho.KhoError as error:
                 if error.number in (PAUSED, LIMIT_REACHED):
-                    raise Transient(Exit.LATER, *self._stall(caller, error)) from None
+                    raise Transient(Exit.LATER, *self._stall(error)) from None
                 if error.number != DENIED:
                     raise
-                raise _NoRight(*self._origin(caller)) from None
+                raise _NoRight(*self._origin()) from None
 
-    def _stall(self, caller: kho.Caller, error: kho.KhoError) -> tuple[str, str]:
+    def _stall(self, error: kho.KhoError) -> tuple[str, str]:
         """A pause or a limit may last for days. Removes what is known to be withdrawn; the texts warn of the rest."""
         self._target.mark("paused" if error.number == PAUSED else "stale")
-        datasets = caller.describe(self._options.dataset)
-        if datasets and self._gave_copy(*self._origin(caller)):
+        datasets = self._caller.describe(self._options.dataset)
+        if datasets and self._gave_copy(*self._origin()):
             self._target.narrow(datasets[0])
         (english, vietnamese), name = wordings(error), self._progress.name
         if self._progress.records:
@@ -94,23 +121,25 @@ class Copier:
             vietnamese += f"; cho đến khi đầy đủ, {name} có thể còn các dòng và giá trị đã bị xóa hoặc thu hồi"
         return english, vietnamese
 
-    def _answers(self, caller: kho.Caller) -> Iterator[kho.Changes]:
+    def _answers(self) -> Iterator[kho.Changes]:
         """Never ends. KHO-2003 comes out of it only if the caller may not even scan."""
         while True:
-            if _can_follow(self._describe(caller)):
-                yield from self._changes(caller)
-            dataset = self._describe(caller)
-            yield from self._scan(caller, dataset)
-            self._await_next_scan(caller, dataset)
+            if _can_follow(self._describe()):
+                yield from self._changes()
+            dataset = self._describe()
+            yield from self._scan(dataset)
+            self._await_next_scan(dataset)
 
-    def _await_next_scan(self, caller: kho.Caller, dataset: kho.Dataset) -> None:
+    def _await_next_scan(self, dataset: kho.Dataset) -> None:
         """Waits through outages too: a new attempt would scan at once, and that counts against a daily limit."""
         due, is_down = time.monotonic() + self._options.interval, False
         scanned = described(dataset), dataset.actions, dataset.number, self._progress.clusters[-1]
         while (left := due - time.monotonic()) > 0:
             time.sleep(min(left, POLL_SECONDS))
             try:
-                now, cluster = self._describe(caller), caller.cluster()[1]
+                if self._credentials.renew():
+                    self._origin()
+                now, cluster = self._describe(), self._caller.cluster()[1]
             except kho.Unavailable as error:
                 if not is_down:
                     report(f"{error}; trying again", f"{wordings(error)[1]}; đang thử lại")
@@ -122,13 +151,13 @@ class Copier:
             if _can_follow(now) or (described(now), now.actions, now.number, cluster) != scanned:
                 return
 
-    def _changes(self, caller: kho.Caller) -> Iterator[kho.Changes]:
+    def _changes(self) -> Iterator[kho.Changes]:
         """Ends when the dataset can no longer be followed."""
         position = b"" if self._options.anew else bytes.fromhex(self._progress.position)
         wait = 0
         while True:
             try:
-                answer = caller.changes(self._options.dataset, position, wait, rows=CHANGES_ROWS)
+                answer = self._caller.changes(self._options.dataset, position, wait, rows=CHANGES_ROWS)
             except kho.KhoError as error:
                 if error.number in (DENIED, NO_CHANGES):
                     return
@@ -139,15 +168,15 @@ class Copier:
             self._check_pause(answer.dataset)
             if answer.begins or described(answer.dataset) == self._target.expected:
                 yield answer
-                position, wait = answer.position, WAIT_SECONDS if answer.whole else 0
+                position, wait = bytes.fromhex(self._progress.position), WAIT_SECONDS if answer.whole else 0
             else:
                 # A node begins no new copy for some changes of the columns, such as another name of the key.
                 position = b""
 
-    def _scan(self, caller: kho.Caller, dataset: kho.Dataset) -> Iterator[kho.Changes]:
+    def _scan(self, dataset: kho.Dataset) -> Iterator[kho.Changes]:
         """One scan, as the answers of a new copy without positions."""
         code, names = dataset.code, [each.name for each in dataset.fields]
-        records, cluster = caller.scan(code), caller.cluster()
+        records, cluster = self._caller.scan(code), self._caller.cluster()
         begins, whole = True, False
         while not whole:
             try:
@@ -156,15 +185,15 @@ class Copier:
                 if error.number != LIMIT_REACHED:
                     raise
                 # Trying again would use up each day's limit on the same records.
-                english, vietnamese = self._stall(caller, error)
+                english, vietnamese = self._stall(error)
                 raise Failure(
                     Exit.LATER,
                     f"{english}; a scan cannot be resumed, so ask the owner for a higher limit or the right to watch",
                     f"{vietnamese}; không thể quét tiếp, hãy đề nghị nâng giới hạn hoặc cấp quyền watch",
                 ) from None
             whole = len(part) < SCAN_ROWS
-            now = self._describe(caller)
-            is_same = (now.number, described(now), caller.cluster()) == (dataset.number, described(dataset), cluster)
+            now, answering = self._describe(), self._caller.cluster()
+            is_same = (now.number, described(now), answering) == (dataset.number, described(dataset), cluster)
             if not is_same or any(list(each) != names for each in part):
                 raise Transient(
                     Exit.LATER, f"{code} was redefined during the scan", f"{code} đã được định nghĩa lại trong khi quét"
@@ -178,8 +207,8 @@ class Copier:
             yield kho.Changes(begins, [kho.Change(each.key, each) for each in part], whole, b"", 0, dataset=dataset)
             begins = False
 
-    def _describe(self, caller: kho.Caller) -> kho.Dataset:
-        datasets = caller.describe(self._options.dataset)
+    def _describe(self) -> kho.Dataset:
+        datasets = self._caller.describe(self._options.dataset)
         if not datasets:
             raise kho.Denied("the caller sees no such dataset")
         self._check_pause(datasets[0])
@@ -198,10 +227,10 @@ class Copier:
             error.vietnamese = "việc chia sẻ đang tạm ngừng"
             raise error
 
-    def _store(self, caller: kho.Caller, answer: kho.Changes) -> None:
+    def _store(self, answer: kho.Changes) -> None:
         assert answer.dataset is not None
         progress, name = self._progress, self._progress.name
-        progress.principal, cluster = self._origin(caller)
+        progress.principal, cluster = self._origin()
         # After a failover between the answer and this call, only the next answer is of the new cluster.
         if answer.begins:
             if progress.clusters and progress.clusters[-1] != cluster:
@@ -214,11 +243,11 @@ class Copier:
         if answer.whole and is_news:
             report(f"{name} is whole; records: {progress.records}", f"{name} đã đầy đủ; số bản ghi: {progress.records}")
 
-    def _origin(self, caller: kho.Caller) -> tuple[str, str]:
+    def _origin(self) -> tuple[str, str]:
         """The principal and the cluster's id. Refuses a wrong context, which would replace or empty the table."""
         progress = self._progress
-        name, cluster = caller.cluster()
-        principal = f"{name}/{caller.principal()}"
+        name, cluster = self._caller.cluster()
+        principal = f"{name}/{self._caller.principal()}"
         if not self._options.anew:
             if progress.principal not in ("", principal):
                 raise Failure(
@@ -248,6 +277,12 @@ class Copier:
         code, name = self._options.dataset, self._progress.name
         if not self._gave_copy(principal, cluster):
             self._target.mark("stale")
+            if principal.split("/")[1] == "gateway":
+                return Failure(
+                    Exit.DENIED,
+                    "KHO-2003 a gateway has no right to records; give a system's token with --token-file",
+                    "KHO-2003 cổng kết nối không có quyền đọc bản ghi; hãy nêu token của hệ thống bằng --token-file",
+                )
             return Failure(
                 Exit.DENIED,
                 f"KHO-2003 the cluster {cluster} has no dataset {code} that the caller may scan; "

@@ -1,13 +1,14 @@
 """What a copy needs of a database."""
 
 import abc
+import builtins
 import contextlib
-from collections.abc import Iterator, Sequence
+from collections.abc import Callable, Iterator, Sequence
 from typing import Any
 
 import kho
 
-from .messages import Exit, Failure, Transient
+from .messages import Exit, Failure, Transient, Violation
 
 Row = Sequence[Any]
 
@@ -46,6 +47,18 @@ class Database(abc.ABC):
         """The names of the columns of a table or view; empty if there is none."""
 
     @abc.abstractmethod
+    def emptiable(self, table: str) -> list[str]:
+        """The columns that can be NULL for a moment, without another table taking that value over."""
+
+    @abc.abstractmethod
+    def notices_deletions(self, table: str) -> bool:
+        """Whether a foreign key or a trigger may act when a row is deleted."""
+
+    @abc.abstractmethod
+    def readers(self, table: str) -> list[str]:
+        """The roles besides its owner that were granted all columns of a table."""
+
+    @abc.abstractmethod
     def lock(self, name: str) -> bool:
         """Takes a lock until `close` or the end of the process. False if another one holds it for over 2 s."""
 
@@ -64,6 +77,10 @@ class Database(abc.ABC):
     @abc.abstractmethod
     def is_transient(self, error: Any) -> bool:
         """Whether an error of the driver may go away by itself."""
+
+    @abc.abstractmethod
+    def is_read_only(self, error: Any) -> bool:
+        """Whether an error of the driver says that the database takes no writes at present."""
 
     def close(self) -> None:
         self.connection.close()
@@ -93,15 +110,21 @@ class Database(abc.ABC):
 
     def drop_column(self, table: str, column: str) -> bool:
         """False if a view or the like needs the column. The transaction goes on then."""
+        return self.attempt(lambda: self.alter(table, f"DROP COLUMN {self.quoted(column)}"), Failure)
+
+    def attempt(self, work: Callable[[], object], refusal: builtins.type[Failure] = Violation) -> bool:
+        """False if the database refuses the work in this way. It is undone then, and the transaction goes on."""
         self.run("SAVEPOINT attempt")
+        is_done = True
         try:
-            self.alter(table, f"DROP COLUMN {self.quoted(column)}")
+            work()
         except Transient:
             raise
-        except Failure:
+        except refusal:
             self.run("ROLLBACK TO attempt")
-            return False
-        return True
+            is_done = False
+        self.run("RELEASE attempt")
+        return is_done
 
     @contextlib.contextmanager
     def transaction(self) -> Iterator[None]:
@@ -125,4 +148,12 @@ class Database(abc.ABC):
             texts = f"the database reports: {reason}", f"cơ sở dữ liệu báo lỗi: {reason}"
             if self.is_transient(error):
                 raise Transient(Exit.UNAVAILABLE, *texts) from None
+            if self.is_read_only(error):
+                raise Transient(Exit.DATABASE, *texts) from None
+            if isinstance(error, self.driver.IntegrityError):
+                raise Violation(
+                    Exit.DATABASE,
+                    f"{texts[0]}; the copy cannot go on until you drop that index or constraint",
+                    f"{texts[1]}; bản sao chỉ tiếp tục được sau khi xóa chỉ mục hoặc ràng buộc đó",
+                ) from None
             raise Failure(Exit.DATABASE, *texts) from None

@@ -33,6 +33,10 @@ class Transient(Failure):
     """A failure after which `--follow` tries again."""
 
 
+class Violation(Failure):
+    """An index or a constraint of the user's refuses rows."""
+
+
 def localized(english: str, vietnamese: str) -> str:
     """The text in the language of KHO_LANG or of the locale."""
     languages = filter(None, map(os.environ.get, ("KHO_LANG", "LC_ALL", "LC_MESSAGES", "LANG")))

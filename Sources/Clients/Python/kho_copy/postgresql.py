@@ -19,8 +19,9 @@ TYPES = {
     "bytes": "bytea",
     "list": "text[]",
 }
-#: SQLSTATEs of a lost connection, a deadlock, too many connections, a lock's timeout and a server that stops.
-TRANSIENT = ("08", "40", "53300", "55P03", "57P")
+#: SQLSTATEs of a lost connection, a deadlock, too many connections, timeouts of an idle transaction and of a lock,
+#: and a server that stops.
+TRANSIENT = ("08", "40", "53300", "25P03", "55P03", "57P")
 #: New readers queue behind a waiting ALTER TABLE, so it waits only this long. Autovacuum gives way after 1 s.
 ALTER_WAIT_SECONDS = 2
 #: The time for those readers, before the next try.
@@ -57,6 +58,11 @@ class PostgreSQL(Database):
                     "the URL is not valid; write postgresql://USER@HOST:PORT/DATABASE",
                     "URL không hợp lệ; hãy viết postgresql://USER@HOST:PORT/DATABASE",
                 ) from None
+        # psycopg would prepare a statement for each combination of types and NULLs in a row, and the server would keep
+        # thousands of them until the answer's last row.
+        self.connection.prepare_threshold = None
+        # psycopg reads times in no other style.
+        self.run("SET DateStyle = ISO")
         encoding = self.run("SHOW server_encoding")[0][0]
         if encoding not in ("UTF8", "SQL_ASCII"):
             raise Failure(
@@ -84,6 +90,27 @@ class PostgreSQL(Database):
     def columns(self, table: str) -> list[str]:
         condition = "attrelid = to_regclass(quote_ident(%s)) AND attnum > 0 AND NOT attisdropped"
         return [row[0] for row in self.run(f"SELECT attname FROM pg_attribute WHERE {condition}", [table])]
+
+    def emptiable(self, table: str) -> list[str]:
+        cascades = (
+            "SELECT FROM pg_constraint WHERE confrelid = attrelid AND attnum = ANY(confkey) AND confupdtype = 'c'"
+        )
+        condition = f"attrelid = to_regclass(quote_ident(%s)) AND NOT attnotnull AND NOT EXISTS ({cascades})"
+        return [row[0] for row in self.run(f"SELECT attname FROM pg_attribute WHERE {condition}", [table])]
+
+    def notices_deletions(self, table: str) -> bool:
+        # A foreign key has triggers too. 8 is TRIGGER_TYPE_DELETE of pg_trigger.h.
+        condition = "tgrelid = to_regclass(quote_ident(%s)) AND tgtype & 8 <> 0"
+        return bool(self.run(f"SELECT 1 FROM pg_trigger WHERE {condition}", [table]))
+
+    def readers(self, table: str) -> list[str]:
+        roles = self.run(
+            "SELECT DISTINCT CASE grantee WHEN 0 THEN 'PUBLIC' ELSE pg_get_userbyid(grantee) END "
+            "FROM pg_class, aclexplode(relacl) "
+            "WHERE oid = to_regclass(quote_ident(%s)) AND grantee <> relowner AND privilege_type = 'SELECT' ORDER BY 1",
+            [table],
+        )
+        return [each[0] for each in roles]
 
     def lock(self, name: str) -> bool:
         statement = "SELECT pg_try_advisory_lock(hashtextextended(concat(current_schema(), %s::text), 0))"
@@ -139,3 +166,6 @@ class PostgreSQL(Database):
         if error.sqlstate is None:
             return isinstance(error, self.driver.OperationalError)
         return bool(error.sqlstate.startswith(TRANSIENT))
+
+    def is_read_only(self, error: Any) -> bool:
+        return isinstance(error, self.driver.errors.ReadOnlySqlTransaction)

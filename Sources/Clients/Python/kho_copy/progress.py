@@ -70,6 +70,11 @@ class Progress:
                 f"dòng của {name} trong {TABLE} bị hỏng; hãy xóa dòng đó và bảng {name}",
             ) from None
 
+    def mark_stale(self, database: Database) -> None:
+        """Changes only the stored state, since after a failed transaction this object is ahead of the table."""
+        condition = f"name = {database.parameter} AND state IN ('whole', 'copying')"
+        database.run(f"UPDATE {TABLE} SET state = 'stale' WHERE {condition}", [self.name])
+
     def delete(self, database: Database) -> None:
         database.run(f"DELETE FROM {TABLE} WHERE name = {database.parameter}", [self.name])
 

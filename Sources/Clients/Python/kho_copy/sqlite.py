@@ -3,15 +3,17 @@
 import contextlib
 import datetime
 import decimal
+import errno
 import json
 import os
+import pathlib
 import sqlite3
 from typing import Any
 
 import kho
 
 from .database import Database
-from .messages import Exit, Failure
+from .messages import Exit, Failure, Transient
 
 #: How long a statement waits for another writer.
 BUSY_SECONDS = 60
@@ -41,15 +43,26 @@ class SQLite(Database):
             os.close(os.open(self._path, os.O_RDWR | os.O_CREAT, 0o600))
         except OSError as error:
             reason = f"{self._path}: {error.strerror}"
-            raise Failure(Exit.DATABASE, f"cannot open {reason}", f"không mở được {reason}") from None
+            kind = Transient if error.errno in (errno.EROFS, errno.EACCES, errno.EPERM) else Failure
+            raise kind(Exit.DATABASE, f"cannot open {reason}", f"không mở được {reason}") from None
         with self.failures():
             self.connection = sqlite3.connect(self._path, timeout=BUSY_SECONDS, isolation_level=None)
         if self.run("PRAGMA page_count")[0][0] == 0:
             self.run("PRAGMA journal_mode = WAL")
         self.run("PRAGMA secure_delete = ON")
+        self._share_log()
 
     def close(self) -> None:
-        super().close()
+        # A reader that may not write cannot create the log's files, or creates them so that kho-copy cannot write.
+        # The last connection deletes them unless it is read-only.
+        with contextlib.ExitStack() as last:
+            with contextlib.suppress(Failure, sqlite3.Error):
+                if self._share_log():
+                    self.scrub()
+                    reader = sqlite3.connect(f"{pathlib.Path(self._path).as_uri()}?mode=ro", uri=True)
+                    last.callback(reader.close)
+                    reader.execute("PRAGMA schema_version").fetchall()
+            super().close()
         if self._lock is not None:
             self._lock.close()
 
@@ -73,6 +86,17 @@ class SQLite(Database):
 
     def columns(self, table: str) -> list[str]:
         return [row[0] for row in self.run("SELECT name FROM pragma_table_info(?)", [table])]
+
+    def emptiable(self, table: str) -> list[str]:
+        # This connection enforces no foreign keys.
+        return [row[0] for row in self.run('SELECT name FROM pragma_table_info(?) WHERE NOT "notnull"', [table])]
+
+    def notices_deletions(self, table: str) -> bool:
+        condition = "type = 'trigger' AND tbl_name = ? COLLATE NOCASE"
+        return bool(self.run(f"SELECT 1 FROM sqlite_schema WHERE {condition}", [table]))
+
+    def readers(self, table: str) -> list[str]:
+        return []
 
     def drop_column(self, table: str, column: str) -> bool:
         # SQLite would drop a column that a view names in quotation marks. The view then shows the name as a text.
@@ -113,6 +137,24 @@ class SQLite(Database):
         self.run("PRAGMA busy_timeout = 0")
         self.run("PRAGMA wal_checkpoint(TRUNCATE)")
         self.run(f"PRAGMA busy_timeout = {BUSY_SECONDS * 1000}")
+        self._share_log()
 
     def is_transient(self, error: Any) -> bool:
         return getattr(error, "sqlite_errorcode", 0) & 0xFF == sqlite3.SQLITE_BUSY
+
+    def is_read_only(self, error: Any) -> bool:
+        return getattr(error, "sqlite_errorcode", 0) & 0xFF == sqlite3.SQLITE_READONLY
+
+    def _share_log(self) -> bool:
+        """Gives the log's files the group and mode of the database. Returns whether other users can read them."""
+        if os.name != "posix" or self.run("PRAGMA journal_mode")[0][0] != "wal":
+            return False
+        try:
+            status = os.stat(self._path)
+            for path in (f"{self._path}-wal", f"{self._path}-shm"):
+                with contextlib.suppress(PermissionError):
+                    os.chmod(path, status.st_mode & 0o777)
+                    os.chown(path, -1, status.st_gid)
+        except OSError:
+            return False
+        return bool(status.st_mode & 0o044)

@@ -69,14 +69,24 @@ class Table:
         condition = f"{self._key} IN ({self.database.parameters(len(keys))})"
         return int(self.database.run(f"SELECT count(*) FROM {self._quoted} WHERE {condition}", keys)[0][0])
 
-    def write(self, changes: list[kho.Change]) -> bool:
-        """Applies the last change of each key. Returns whether the database holds every value."""
+    def write(self, changes: list[kho.Change], spare: str = "") -> bool:
+        """Applies the last change of each key. Returns whether the database holds every value.
+
+        If the user's constraints refuse the rows one by one, they are merged from a table with the name `spare`.
+        """
         database = self.database
         last = {each.key: each.record for each in changes}
         removed = [[self._held(key)] for key, record in last.items() if record is None]
         rows = [self._row(record) for record in last.values() if record is not None]
         database.run_each(f"DELETE FROM {self._quoted} WHERE {self._key} = {database.parameter}", removed)
-        database.run_each(self._upsert(f"VALUES ({database.parameters(len(self._names))})"), rows)
+        if not spare:
+            self._put(rows)
+        elif not database.attempt(lambda: self._put(rows)):
+            source = Table(database, spare, list(self.columns.values()))
+            source.create()
+            source._put(rows)
+            self._merge(source)
+            source.drop()
         nothing = database.stored([])
         return all(row[-1] == nothing for row in rows)
 
@@ -108,7 +118,51 @@ class Table:
         """Makes the rows equal to those of a table that has the shown columns. Equal rows are not touched."""
         match = f"SELECT 1 FROM {source._quoted} WHERE {source._quoted}.{source._key} = {self._quoted}.{self._key}"
         self.database.run(f"DELETE FROM {self._quoted} WHERE NOT EXISTS ({match})")
-        hidden = [name for name, each in self.columns.items() if not each.is_shown]
+        self._merge(source)
+
+    def _put(self, rows: list[Row]) -> None:
+        self.database.run_each(self._upsert(f"VALUES ({self.database.parameters(len(self._names))})"), rows)
+
+    def _merge(self, source: "Table") -> None:
+        """Puts the rows of a table that has the first of these columns.
+
+        A unique index is checked after each row, so it refuses a value that another row has yet to give up. Then the
+        values that change are emptied first. If that is refused too, their rows are deleted first, provided that the
+        user loses nothing by it.
+        """
+        database = self.database
+
+        def empty_and_insert() -> None:
+            self._empty_changed(source)
+            self._insert(source)
+
+        if database.attempt(lambda: self._insert(source)) or database.attempt(empty_and_insert):
+            return
+        has_own_columns = len(database.columns(self.name)) > len(self._names)
+        if not has_own_columns and not database.notices_deletions(self.name):
+            match = f"SELECT 1 FROM {source._quoted} AS source WHERE {self._is_changed(source)}"
+            database.run(f"DELETE FROM {self._quoted} AS present WHERE EXISTS ({match})")
+        self._insert(source)
+
+    def _empty_changed(self, source: "Table") -> None:
+        emptiable = {self.database.quoted(each) for each in self.database.emptiable(self.name)}
+        values = ", ".join(
+            f"{old} = CASE WHEN present.{old} = source.{new} THEN present.{old} END"
+            for old, new in zip(self._names[1:], source._names[1:-2], strict=False)
+            if old in emptiable
+        )
+        if values:
+            rows = f"FROM {source._quoted} AS source WHERE {self._is_changed(source)}"
+            self.database.run(f"UPDATE {self._quoted} AS present SET {values} {rows}")
+
+    def _is_changed(self, source: "Table") -> str:
+        """The condition that the row `source` gives the row `present` other values."""
+        old = ", ".join(f"present.{name}" for name in self._names[: len(source.columns)])
+        new = ", ".join(f"source.{name}" for name in source._names[:-2])
+        return f"present.{self._key} = source.{source._key} AND ({old}) {self.database.differs} ({new})"
+
+    def _insert(self, source: "Table") -> None:
+        hidden = list(self.columns)[len(source.columns) :]
         withheld = WITHHELD
         for _ in hidden:
             withheld = self.database.appended.format(withheld)

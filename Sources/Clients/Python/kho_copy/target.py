@@ -1,5 +1,6 @@
 """A copy in a database: its table, the new copy beside it, and its progress."""
 
+import contextlib
 import dataclasses
 import datetime
 import hashlib
@@ -8,8 +9,8 @@ import kho
 
 from .columns import UNSTORED, Column, described, successors
 from .database import Database
-from .messages import Exit, Failure, Transient, report
-from .progress import Progress, State
+from .messages import Exit, Failure, Transient, Violation, report
+from .progress import TABLE, Progress, State
 from .table import Table
 
 
@@ -34,8 +35,27 @@ class Target:
         """The columns of an answer that continues from the position."""
         return self.progress.incoming or [each for each in self.progress.columns if each.is_shown]
 
+    def check_writable(self) -> None:
+        """Raises `Transient` while the database is read-only."""
+        self._database.run(f"UPDATE {TABLE} SET state = state WHERE 1 = 0")
+
     def apply(self, answer: kho.Changes, dataset: kho.Dataset) -> None:
-        """Stores rows and position together. A new copy reaches the table in the transaction that makes it whole."""
+        """Stores rows and position together, or forgets the position if only a new copy can bring these rows."""
+        before = dataclasses.replace(self.progress)
+        try:
+            self._apply(answer, dataset)
+        except Violation:
+            if answer.whole or answer.begins or before.incoming:
+                raise
+            # Records are of different moments until the copy is whole: a later answer may free the value.
+            vars(self.progress).update(vars(before), position="")
+            report(
+                f"a constraint of {before.name} refuses a part of the changes, so they must arrive together",
+                f"một ràng buộc của {before.name} từ chối một phần các thay đổi, nên chúng phải được ghi cùng lúc",
+            )
+
+    def _apply(self, answer: kho.Changes, dataset: kho.Dataset) -> None:
+        """A new copy reaches the table in the transaction that makes it whole."""
         progress = self.progress
         with self._database.transaction():
             if answer.begins:
@@ -49,7 +69,7 @@ class Target:
                     self._publish(self._numbering(dataset))
             else:
                 progress.records -= self._table.count_keys(answer.rows)
-                self._may_lack_values |= not self._table.write(answer.rows)
+                self._may_lack_values |= not self._table.write(answer.rows, spare=self._incoming_name)
                 progress.records += self._table.count_keys(answer.rows)
             progress.position = answer.position.hex()
             if answer.whole or progress.state != "revoked":
@@ -66,6 +86,11 @@ class Target:
         if self.progress.principal and self.progress.state != "revoked":
             self.progress.state = state
             self.progress.save(self._database)
+
+    def mark_stale(self) -> None:
+        """Ends the state `whole` after a failure, if the database still takes that. Allowed after a failed change."""
+        with contextlib.suppress(Failure):
+            self.progress.mark_stale(self._database)
 
     def shows(self, numbers: set[int]) -> bool:
         """Whether a row of the table shows one of these fields."""
@@ -135,6 +160,7 @@ class Target:
                 f"bảng {name} đã có và không phải là bản sao của {dataset}; hãy chọn tên khác bằng --table",
             )
         elif missing := ", ".join(table.missing_columns()):
+            self.mark_stale()
             raise Failure(
                 Exit.CONFIGURATION,
                 f"the table {name} lacks the columns {missing}; drop it, or choose another name with --table",
@@ -150,9 +176,11 @@ class Target:
             progress.position = ""
 
     def _publish(self, numbering: str) -> None:
-        progress = self.progress
+        progress, same_numbers = self.progress, numbering == self.progress.numbering
+        shown = {name: each for name, each in self._table.columns.items() if each.is_shown}
+        known = list(successors(shown, progress.incoming, same_numbers).values()) if shown else []
         if progress.columns:
-            table = self._table.altered(progress.incoming, numbering == progress.numbering)
+            table = self._table.altered(progress.incoming, same_numbers)
         else:
             table = Table(self._database, progress.name, progress.incoming)
             table.create()
@@ -168,6 +196,16 @@ class Target:
                 )
             elif name != column.field:
                 report(f"{column.field} is in the column {name}", f"{column.field} nằm trong cột {name}")
+        self._report_readers([name for name, each in table.columns.items() if each.is_shown and each not in known])
+
+    def _report_readers(self, columns: list[str]) -> None:
+        """A grant of the table, also by default privileges, covers columns that the grantor has never seen."""
+        name, names = self.progress.name, ", ".join(columns)
+        if columns and (roles := ", ".join(self._database.readers(name))):
+            report(
+                f"{roles} can read the new columns of {name}: {names}; grant single columns if that is too much",
+                f"{roles} đọc được các cột mới của {name}: {names}; nếu quá rộng, hãy cấp quyền theo từng cột",
+            )
 
     def _report_unstored(self) -> None:
         if self._may_lack_values and (count := self._table.count_unstored()):
