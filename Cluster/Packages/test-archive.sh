@@ -99,8 +99,6 @@ is_unmounted() { ! on n2 grep rclone /proc/mounts; }
 until_done is_unmounted
 
 say "a store that is down during the drill has lost nothing"
-# By default rclone tries each request for 100 s.
-echo RCLONE_LOW_LEVEL_RETRIES=1 >>"$machines/n2/etc/kho/archive.env"
 kill -KILL "$store" && { wait "$store" || true; }
 drill_ends_with 69
 expect archive_health '.ok'

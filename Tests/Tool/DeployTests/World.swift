@@ -176,9 +176,6 @@ struct World {
             machine.hasDrill = true
         default: break
         }
-        if case .add = step, machine.part == .query, members.count(where: { $0.name.hasPrefix("q") }) == 1 {
-            unfenced = []
-        }
         machines[index] = machine
     }
 

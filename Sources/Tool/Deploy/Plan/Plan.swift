@@ -64,8 +64,9 @@ struct Plan {
         } else if isHalfFormed || !cluster.isFormed {
             try form(voters.map(\.name))
         }
-        while try changeMembers() {}
+        // First, so that adding a query node has nothing to ask.
         steps += cluster.unfenced.map(Step.fence)
+        while try changeMembers() {}
         // A running node checks its next configuration, and an older release may not know a new key.
         try restart()
         configure { _ in true }
@@ -177,8 +178,6 @@ struct Plan {
         }
         // Query nodes come first, since a restored cluster serves nobody without one.
         if let machine = joining.first(where: { $0.part == .query }) ?? joining.first {
-            // The first one fences the predecessors.
-            if machine.part == .query, !cluster.members.contains(where: isQueryNode) { cluster.unfenced = [] }
             steps.append(.add(machine.name))
             admit(machine.name, isVoter: false)
             return true
@@ -211,8 +210,6 @@ struct Plan {
         try leave(old, by: .remove(old.name), to: voters)
         return true
     }
-
-    private func isQueryNode(_ member: Member) -> Bool { !member.isVoter && machine(of: member)?.part != .standby }
 
     private func hasMajority(_ voters: [Member], without old: Member) -> Bool {
         let rest = voters.filter { $0 != old }

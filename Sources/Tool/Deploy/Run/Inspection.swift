@@ -189,7 +189,10 @@ struct Inspection {
         }
         guard let leader = status.leader, let address = leader.endpoint else { return }
         cluster?.hasLeader = true
-        cluster?.unfenced = leader.replica?.fences?.predecessors.map(\.clusterID) ?? []
+        // The file of a trial names none of the old machines.
+        let addresses = Set(file.nodes.map(\.admin.description))
+        let predecessors = leader.replica?.fences?.predecessors ?? []
+        cluster?.unfenced = predecessors.filter { !addresses.isDisjoint(with: $0.admin) }.map(\.clusterID)
         let forgotten = own.flatMap(\.forgotten).unique
         cluster?.unfenced += forgotten
         try await askCatalogue(administration.only(address), status)
