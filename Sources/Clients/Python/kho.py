@@ -998,6 +998,13 @@ def _description(data: bytes) -> tuple[_Info, list[Dataset], bool]:
     return info, datasets, more
 
 
+def _lapse(data: bytes) -> str | None:
+    """What became of the caller's agreement, by a DESCRIPTION without a dataset; None if the node does not say."""
+    # After the info, the count, `more` and six empty lists.
+    state = data[_Info.SIZE + 15 :][:1]
+    return {b"\1": "has expired", b"\2": "is suspended", b"\3": "was revoked", b"\4": "has ended"}.get(bytes(state))
+
+
 def _described_fields(body: _Body) -> list[Field]:
     fields = []
     for _ in range(body.number(2)):
@@ -1965,8 +1972,9 @@ class Caller:
         self._context = context
 
     def stating(self, purpose: str = "", case: str = "", end_user: str = "") -> Caller:
-        """The same caller, who says for what and for whom it asks."""
-        context = _utf8(purpose, 200, "a purpose"), _utf8(case, 200, "a case"), _utf8(end_user, 200, "an end user")
+        """The same caller, who says for what and for whom it asks. The log keeps the first 200 bytes of the purpose."""
+        kept = _utf8(purpose, sys.maxsize, "a purpose")[:200].decode(errors="ignore").encode()
+        context = kept, _utf8(case, 200, "a case"), _utf8(end_user, 200, "an end user")
         return Caller(self._cluster, self._token, context)
 
     def dataset(self, code: str) -> DatasetCalls:
@@ -1990,7 +1998,8 @@ class Caller:
         """The datasets of which the caller sees something, or the one of this code: a list of it, or an empty one."""
         attempt = self._attempt(deadline)
         if dataset is not None:
-            return [known.dataset for known in [self._describe(dataset, max_age, attempt)] if known is not None]
+            known = self._describe(dataset, max_age, attempt)
+            return [known.dataset] if isinstance(known, _Known) else []
         datasets: list[Dataset] = []
         while True:
             after = datasets[-1].number if datasets else 0
@@ -2512,16 +2521,23 @@ class Caller:
 
     # Datasets
 
-    def _describe(self, code: str, max_age: float | None, attempt: _Attempt) -> _Known | None:
+    def _describe(self, code: str, max_age: float | None, attempt: _Attempt) -> _Known | str:
+        """The dataset as the caller sees it, or why it sees none."""
         name = _utf8(code, 200, "a dataset's code")
         if not name:
             raise Invalid("a dataset's code has at least one byte")
         body = _preamble(0, max_age, None, self._context) + _bytes16(name) + bytes(4)
-        info, datasets, _ = _decoded(_description, self._ask(_DESCRIBE, body, _DESCRIPTION, attempt))
+        answer = self._ask(_DESCRIBE, body, _DESCRIPTION, attempt)
+        info, datasets, _ = _decoded(_description, answer)
         principal = self._bound(attempt)[2]
         if not datasets:
             self._cluster.datasets.pop((principal, code), None)
-            return None
+            if lapse := _lapse(answer):
+                return f"the caller's agreement for dataset {code!r} {lapse}"
+            return (
+                f"there is no dataset {code!r}, or the caller sees nothing of it; "
+                "describe() lists the datasets that it sees"
+            )
         known = _Known(datasets[0], info.policy)
         self._cluster.remember(principal, code, known)
         return known
@@ -2532,11 +2548,8 @@ class Caller:
 
     def _newest(self, code: str, max_age: float | None, attempt: _Attempt) -> _Known:
         known = self._describe(code, max_age, attempt)
-        if known is None:
-            raise Denied(
-                f"the caller has no right to do this: there is no dataset {code!r}, or the caller sees nothing of it; "
-                "describe() lists the datasets that it sees"
-            )
+        if isinstance(known, str):
+            raise Denied(f"the caller has no right to do this: {known}")
         return known
 
 

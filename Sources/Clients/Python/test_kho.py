@@ -8,6 +8,7 @@ import pathlib
 import random
 import struct
 import unittest
+from unittest import mock
 
 import kho
 
@@ -378,6 +379,27 @@ class Checksums(unittest.TestCase):
             self.assertEqual(kho._crc32c(data), register ^ 0xFFFFFFFF, f"{length} bytes")
             cut = chance.randrange(length + 1)
             self.assertEqual(kho._crc32c(data[cut:], kho._crc32c(data[:cut])), register ^ 0xFFFFFFFF)
+
+
+class Callers(unittest.TestCase):
+    def test_an_agreement_out_of_force_is_named(self):
+        def refusal(rest):
+            caller = kho.Caller(mock.Mock(), b"", (b"", b"", b""))
+            caller._ask = lambda *_: bytes(kho._Info.SIZE + 3) + rest
+            caller._bound = lambda _: (None, 1, "consumer/a/b")
+            self.assertEqual(caller.describe("d", deadline=1), [])
+            with self.assertRaises(kho.Denied) as raised:
+                caller._newest("d", None, None)
+            return str(raised.exception)
+
+        self.assertIn("agreement for dataset 'd' is suspended", refusal(bytes(12) + b"\2"))
+        for rest in b"", bytes(12) + b"\5":
+            self.assertIn("there is no dataset 'd'", refusal(rest))
+
+    def test_a_long_purpose_is_cut_and_a_long_case_refused(self):
+        caller = kho.Caller(mock.Mock(), b"", (b"", b"", b""))
+        self.assertEqual(caller.stating("ệ" * 67)._context[0].decode(), "ệ" * 66)
+        self.assertRaises(kho.Invalid, caller.stating, case="x" * 201)
 
 
 class Arguments(unittest.TestCase):
