@@ -598,12 +598,15 @@ _ANSWERS: Final = frozenset(
     )
 )
 #: Bits of the features of HELLO and WELCOME: WATCH; the order of SCAN and the groups of COUNT; erasures; filters
-#: by words, BETWEEN and the key, orders without an index and groups without a code list.
+#: by words, BETWEEN and the key, orders without an index and groups without a code list; the order `vi(field)`.
 _FEATURE_WATCH: Final = 1
 _FEATURE_ORDER_AND_GROUPS: Final = 2
 _FEATURE_ERASURE: Final = 4
 _FEATURE_QUESTIONS: Final = 8
-_FEATURES: Final = _FEATURE_WATCH | _FEATURE_ORDER_AND_GROUPS | _FEATURE_ERASURE | _FEATURE_QUESTIONS
+_FEATURE_ALPHABET: Final = 16
+_FEATURES: Final = (
+    _FEATURE_WATCH | _FEATURE_ORDER_AND_GROUPS | _FEATURE_ERASURE | _FEATURE_QUESTIONS | _FEATURE_ALPHABET
+)
 _HEADER: Final = struct.Struct(">IBBHII")
 _FRAME_BYTES: Final = 8 << 20
 _GREETING_BYTES: Final = 4096
@@ -1474,9 +1477,9 @@ class _Connection:
             return self._end is None and self._state.phase == "open" and not self._leaving
 
     def require(self, feature: int) -> None:
-        """Raises for a node without this feature: orders and groups, or erasures."""
+        """Raises for a node without this feature: orders and groups, the alphabet, or erasures."""
         if not self.welcome.features & feature:
-            act = "erase" if feature == _FEATURE_ERASURE else "order or group"
+            act = {_FEATURE_ERASURE: "erase", _FEATURE_ALPHABET: "order by the alphabet"}.get(feature, "order or group")
             node = f"node {self.welcome.node} has version {self.welcome.node_version}"
             raise KhoError(f"{node}, which cannot {act}: upgrade the cluster", _UNSUPPORTED)
 
@@ -2152,9 +2155,10 @@ class Caller:
         """The records that `count` counts, in the order of their keys, as they are asked for. Goes on at another node
         when its own fails, and by the new names and rights when the catalogue changes.
 
-        `order` is one column in place of the key, as `"licence_date DESC"` or `"fold(owner)"`. Over 100,000 records
-        need an index: see `Dataset.orders`. None is lowest, and records that withhold the field are left out. Such a
-        scan fails with the number 3004 if the dataset's fields or the caller's rights change after its first record."""
+        `order` is one column in place of the key, as `"licence_date DESC"` or `"vi(owner)"` for the Vietnamese
+        alphabet. Over 100,000 records need an index: see `Dataset.orders`. None is lowest, and records that withhold
+        the field are left out. Such a scan fails with the number 3004 if the dataset's fields or the caller's rights
+        change after its first record."""
         if limit is not None and not 0 <= limit < 1 << 32:
             raise Invalid("a limit is a number from 0 to 4294967295")
         selection = functools.partial(_selection, prefix, start, stop, where)
@@ -2219,6 +2223,8 @@ class Caller:
             connection, handle, _ = self._bound(attempt)
             if order:
                 connection.require(_FEATURE_ORDER_AND_GROUPS)
+            if re.match(rb" *[vV][iI] *\(", order[2:]):  # after its length
+                connection.require(_FEATURE_ALPHABET)
             request = None
             try:
                 numbers, nothing = reading.known.columns(wanted)

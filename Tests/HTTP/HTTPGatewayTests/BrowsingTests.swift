@@ -214,6 +214,20 @@ import Testing
         #expect(refused.text.contains("must be UTF-8"))
     }
 
+    @Test func downloadsKeepTheOrderOfTheirPage() async throws {
+        let page = try await Visitor(served).open("/mo/en/datasets/many/records?sort=-name")
+        let file = try await served.get(String(page.link("CSV").dropFirst(3)), as: nil)
+        let keys = SeenPage.pieces(of: file.text, from: "\nm", to: ",").map { "m" + $0 }
+        #expect(keys == Array(Self.many.reversed()))
+        #expect(page.keys == Array(keys.prefix(50)))
+    }
+
+    @Test func aPageOfTheIndexsOrderGoesOnInThatOrder() async throws {
+        let next = try await served.get("/v1/datasets/shops/records?order=fold(name)&limit=100", as: nil)["next"]
+        let token = try #require(next?.string?.split(separator: "after=").last)
+        #expect(try await Visitor(served).open("\(records)?sort=name&token=\(token)").keys == Array(Self.shops[100...]))
+    }
+
     @Test func everyExampleOfTheAPIPageIsAnswered() async throws {
         let page = try await Visitor(served).open("/mo/datasets/shops/api")
         let commands = SeenPage.pieces(of: page.html, from: "<code>", to: "</code>").map { SeenPage($0).text }
@@ -280,7 +294,7 @@ import Testing
             counting.map { $0.headers["Cache-Control"] } == Array(repeating: ["no-store"], count: 4) + [
                 ["public, max-age=60"]
             ])
-        let searching = try await visitor.walk(from: records + "?sort=name", by: "Continue the search")
+        let searching = try await visitor.walk(from: records + "?sort=-staff", by: "Continue the search")
         #expect(searching.flatMap(\.keys) == Self.shops)
         #expect(searching.map { $0.text.contains("The search stopped") } == [true, true, false])
     }

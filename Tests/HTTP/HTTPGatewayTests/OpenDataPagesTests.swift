@@ -131,7 +131,19 @@ import Wire
         let choice = try #require(RecordChoice(query, of: dataset))
         #expect(choice.parameters(of: dataset).query == "?q=a&in=ten&f.xa=%C3%A9%27&f.mo=true&sort=-ten")
         #expect(choice.selection.filter == "xa = 'é''' AND mo = TRUE AND fold(ten) STARTS WITH 'a'")
-        #expect(choice.order == "fold(ten) DESC")
+        #expect(choice.order == "vi(ten) DESC")
+        #expect(choice.apiParameters.last?.value == "vi(ten) DESC")
+        #expect(choice.sortedByIndex(of: dataset)?.order == "fold(ten) DESC")
+    }
+
+    @Test func namesAreFoldedForAnOlderNodeAndInALargeDataset() throws {
+        var large = shops
+        large.figures = OpenDataExamples.units.figures
+        large.figures?.records = Limits.webSmallRecords + 1
+        let datasets = [BrowsedDataset(shops, of: catalogue, hasAlphabet: false), BrowsedDataset(large, of: catalogue)]
+        for dataset in datasets {
+            #expect(RecordChoice(try RequestTarget("/?sort=ten").query, of: dataset)?.order == "fold(ten)")
+        }
     }
 
     @Test func anUnfinishedCountOfManyCodesShowsLowerBoundsAndTheWayOn() throws {

@@ -10,16 +10,19 @@ struct BrowsedDataset: Sendable {
     let canOrderAndGroup: Bool
     /// The node has `Feature.questions`: words, the key in filters, orders without an index, and groups of any text.
     let hasQuestions: Bool
+    /// The node has `Feature.alphabet`.
+    let hasAlphabet: Bool
     /// The node has `Feature.wideSearch`. Others look for words in `Limits.filterWordColumns` columns.
     var hasWideSearch: Bool = true
 
     init(
         _ dataset: PublishedDataset, of catalogue: OpenCatalogue, canOrderAndGroup: Bool = true,
-        hasQuestions: Bool = true
+        hasQuestions: Bool = true, hasAlphabet: Bool = true
     ) {
         published = dataset
         self.canOrderAndGroup = canOrderAndGroup
         self.hasQuestions = canOrderAndGroup && hasQuestions
+        self.hasAlphabet = canOrderAndGroup && hasQuestions && hasAlphabet
         codeLists = dataset.schema.fields.reduce(into: [:]) { lists, field in
             lists[field.id] = field.codeList.flatMap { id in catalogue.datasets.first { $0.id == id } }
         }
@@ -85,6 +88,10 @@ struct BrowsedDataset: Sendable {
 
     /// The column by which the node can sort this field, at least in a small dataset.
     func order(by field: FieldDefinition) -> String? {
+        let mayBeSmall: Bool = (published.figures?.records ?? 0) <= Limits.webSmallRecords
+        if hasAlphabet, mayBeSmall, field.kind == .string, field.codeList == nil, field.id != KeyColumn.id {
+            return WrittenOrder.alphabetical(field.name)
+        }
         if let indexed = indexedOrder(by: field) { return indexed }
         guard hasQuestions, field.kind != .bytes, field.kind != .list else { return nil }
         return field.kind == .string && field.id != KeyColumn.id ? "fold(\(field.name))" : field.name

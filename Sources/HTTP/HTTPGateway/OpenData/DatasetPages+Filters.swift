@@ -44,7 +44,7 @@ extension DatasetPages {
         let (field, all) = (counts.field, counts.tally.groups.count)
         let path = "/values/" + field.name
         // Only the names of one page are read, so a longer list stays in the order of its codes.
-        let byName = values.map { (Fold.text(names.name(of: $0, in: field) ?? $0), $0) }.sorted { $0 < $1 }.map(\.1)
+        let byName = Alphabet.sorted(values) { names.name(of: $0, in: field) ?? $0 }
         let ordered: [String] = values.count == all && field.kind == .string ? byName : values
         func button(_ text: String, seen: UInt64) -> HTML {
             var other = choice

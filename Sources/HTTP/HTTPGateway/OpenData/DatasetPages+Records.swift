@@ -15,8 +15,8 @@ extension DatasetPages {
             : ""
         let json = "\(site.base.text)/v1/datasets/\(dataset.published.code)/records\(choice.apiParameters.query)"
         let hint: String =
-            choice.isNarrowed
-            ? words.say("All selected records, in the order of their keys.")
+            choice.isNarrowed || choice.sort != nil
+            ? words.say("All selected records, in the order of the table.")
             : words.say("The whole dataset, always as it is now.")
         return site.page(
             title: "\(title) – \(name)", path: dataset.path + "/records", query: choice.parameters(of: dataset).query,

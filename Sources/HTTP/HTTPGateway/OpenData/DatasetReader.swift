@@ -25,9 +25,9 @@ struct DatasetReader {
     mutating func listing(
         _ choice: RecordChoice, size: Int, hasFilters: Bool
     ) async throws(Problem) -> RecordListing {
-        var listing = RecordListing(choice: choice, found: try await records(choice, size: size))
+        var listing = try await table(choice, size: size)
         if choice.isFirstPage, listing.found.records.isEmpty, listing.found.ending == .last,
-            let wider = choice.byWords(dataset)
+            let wider = listing.choice.byWords(dataset)
         {
             let found: FoundRecords = try await records(wider, size: size)
             if !found.records.isEmpty || found.ending != .last {
@@ -63,6 +63,19 @@ struct DatasetReader {
                 code: known.code, consistency: caller.consistency, deadline: deadline)
             return now.flatMap(PublishedDataset.init).flatMap { $0.id == known.id ? (record, $0) : nil }
         } catch { throw caller.problem(error) }
+    }
+
+    /// The chosen records. An index sorts those that prove too many for the alphabet, and so do their further pages,
+    /// whose tokens are of that order.
+    private func table(_ choice: RecordChoice, size: Int) async throws(Problem) -> RecordListing {
+        do throws(Problem) {
+            return RecordListing(choice: choice, found: try await records(choice, size: size))
+        } catch {
+            guard error.number == WireError.noIndex.number || error.number == ErrorCode.invalidToken.rawValue,
+                let indexed = choice.sortedByIndex(of: dataset)
+            else { throw error }
+            return RecordListing(choice: indexed, found: try await records(indexed, size: size))
+        }
     }
 
     private func records(_ choice: RecordChoice, size: Int) async throws(Problem) -> FoundRecords {

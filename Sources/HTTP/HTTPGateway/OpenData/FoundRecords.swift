@@ -40,6 +40,10 @@ struct FoundRecords: Sendable {
             }
             token = found.token
             if token.isEmpty { return FoundRecords(records: records) }
+            // The node sorts by the alphabet itself, and then sends a token only if records follow.
+            if records.count == size, WrittenOrder(choice.order).isAlphabetical {
+                return FoundRecords(records: records, ending: .more(next(byKey: false)))
+            }
         }
         return FoundRecords(records: records, ending: .stopped(next(byKey: false)))
     }

@@ -75,7 +75,7 @@ package struct OpenDataPages: Sendable {
 
     private func groups(_ datasets: [PublishedDataset], in language: Language) -> HTML {
         let words = Words.of(language)
-        let groups: [HTML] = OpenCatalogue(datasets).publishers.map { publisher in
+        let groups: [HTML] = Alphabet.sorted(OpenCatalogue(datasets).publishers, by: \.name).map { publisher in
             let own = datasets.filter { $0.publisher == publisher }
             let address = "\(root(language))/agencies/\(publisher.code)"
             return """
@@ -90,7 +90,7 @@ package struct OpenDataPages: Sendable {
 
     private func items(_ datasets: [PublishedDataset], in language: Language) -> HTML {
         let words = Words.of(language)
-        let items: [HTML] = datasets.map { dataset in
+        let items: [HTML] = Alphabet.sorted(datasets) { $0.name(in: language) }.map { dataset in
             var facts: [HTML] = dataset.pause?.hasBegun == true ? ["\(words.say("Paused"))"] : []
             if let figures = dataset.figures {
                 facts.append("\(words.say("Records")): \(Readable.number(figures.records, in: language))")

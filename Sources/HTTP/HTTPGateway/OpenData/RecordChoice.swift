@@ -190,6 +190,14 @@ struct RecordChoice: Equatable, Sendable {
         return choice
     }
 
+    /// The same page in the order of an index. Nil if the sorted field has none, or that is its order already.
+    func sortedByIndex(of dataset: BrowsedDataset) -> RecordChoice? {
+        guard let sort, let column = dataset.indexedOrder(by: sort.field), column != sort.column else { return nil }
+        var choice = self
+        choice.sort = Sort(field: sort.field, column: column, isDescending: sort.isDescending)
+        return choice
+    }
+
     /// The first page without the search.
     var withoutText: RecordChoice {
         var choice = firstPage
@@ -259,9 +267,10 @@ struct RecordChoice: Equatable, Sendable {
         return all
     }
 
-    /// The parameters by which `/v1` selects the same records.
+    /// The parameters by which `/v1` selects the same records, in the same order.
     var apiParameters: [(name: String, value: String)] {
-        [("where", condition), ("prefix", searched == .keyPrefix ? text : "")].filter { !$0.1.isEmpty }
+        [("where", condition), ("prefix", searched == .keyPrefix ? text : ""), ("order", order)]
+            .filter { !$0.1.isEmpty }
     }
 }
 

@@ -75,7 +75,7 @@ extension WebService {
         } catch { throw caller.problem(error) }
         let dataset = BrowsedDataset(
             published, of: copy.catalogue, canOrderAndGroup: features & Feature.orderAndGroups != 0,
-            hasQuestions: features & Feature.questions != 0)
+            hasQuestions: features & Feature.questions != 0, hasAlphabet: features & Feature.alphabet != 0)
         return (
             DatasetReader(dataset, in: language, as: caller, openData),
             DatasetPages(site: pages, dataset: dataset, language: language)

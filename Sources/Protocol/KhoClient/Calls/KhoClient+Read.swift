@@ -113,7 +113,7 @@ extension KhoClient {
     /// connection is lost; each batch is of its own moment. The deadline is each batch's.
     ///
     /// - Parameters:
-    ///   - order: one column in place of the key, as `licence_date DESC` or `fold(owner)`. Over 100,000 records need
+    ///   - order: one column in place of the key, as `licence_date DESC` or `vi(owner)`. Over 100,000 records need
     ///     an index (`KhoError.isNoIndex`). Null is lowest, and records that withhold the field are left out. A record
     ///     whose value changes meanwhile may come twice or not at all.
     ///   - limit: records in all; nil for no limit.

@@ -16,10 +16,11 @@ final class Answers {
                     in.string16(), in.raw(16), in.i64(), addresses(in));
         }
 
-        /** Throws for a node without this feature: orders and groups, erasures, or 0 for none. */
+        /** Throws for a node without this feature: orders and groups, the alphabet, erasures, or 0 for none. */
         void require(long feature) {
             if ((features & feature) == feature) return;
-            String act = feature == Requests.FEATURE_ERASURE ? "erase" : "order or group";
+            String act = feature == Requests.FEATURE_ERASURE ? "erase"
+                    : feature == Requests.FEATURE_ALPHABET ? "order by the alphabet" : "order or group";
             throw KhoException.unsupported(
                     "node " + node + " has version " + nodeVersion + ", which cannot " + act + ": upgrade the cluster");
         }

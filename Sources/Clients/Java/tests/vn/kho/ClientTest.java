@@ -533,6 +533,16 @@ public final class ClientTest {
     }
 
     @Case
+    void anOlderNodeIsNotAskedForTheAlphabet() throws Exception {
+        ScriptedNode node = node("node");
+        node.features = Requests.FEATURES & ~Requests.FEATURE_ALPHABET;
+        Kho kho = client(node);
+        KhoException error = fails(KhoException.class, () -> kho.scan("d", Query.all().order("VI (name) DESC")));
+        check(error.number() == 1010 && error.getMessage().contains("alphabet"), error.getMessage());
+        check(node.count("SCAN") == 0, node.received.toString());
+    }
+
+    @Case
     void aRefusedFilterSaysWhatAnOlderNodeLacks() throws Exception {
         ScriptedNode node = node("node");
         node.features = Requests.FEATURES & ~Requests.FEATURE_QUESTIONS;
