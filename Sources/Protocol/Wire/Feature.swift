@@ -10,6 +10,8 @@ package enum Feature {
     package static let questions: UInt64 = 8
     /// The order `vi(field)`.
     package static let alphabet: UInt64 = 16
+    /// Filters that look for words in more than 8 columns.
+    package static let wideSearch: UInt64 = 32
     /// All features that this build knows.
-    package static let all = watch | orderAndGroups | erasure | questions | alphabet
+    package static let all = watch | orderAndGroups | erasure | questions | alphabet | wideSearch
 }

@@ -73,9 +73,10 @@ extension WebService {
         do throws(KhoError) {
             features = try await caller.client.features(deadline: .milliseconds(openData.bounds.answerMilliseconds))
         } catch { throw caller.problem(error) }
-        let dataset = BrowsedDataset(
+        var dataset = BrowsedDataset(
             published, of: copy.catalogue, canOrderAndGroup: features & Feature.orderAndGroups != 0,
             hasQuestions: features & Feature.questions != 0, hasAlphabet: features & Feature.alphabet != 0)
+        dataset.hasWideSearch = features & Feature.wideSearch != 0
         return (
             DatasetReader(dataset, in: language, as: caller, openData),
             DatasetPages(site: pages, dataset: dataset, language: language)
