@@ -26,20 +26,26 @@ class Answers(unittest.TestCase):
         self.records = {"a": {"number": "1", "name": "An"}, "b": {"number": "2", "name": "Ba"}}
         self.copy(begins=True)
 
+    def dataset(self) -> kho.Dataset:
+        fields = tuple(kho.Field(n, name, "", "string", 0, False, 0, 0, 99, False) for n, name in self.fields.items())
+        return kho.Dataset(1, "data", "", "owner", "key", 0, kho.Action.SCAN, fields)
+
+    def scanned(self) -> list[kho.Record]:
+        records = [kho.Record(values) for values in self.records.values()]
+        for key, record in zip(self.records, records, strict=True):
+            record.key = key
+        return records
+
     def copy(self, begins: bool = False) -> str:
         """Opens the database, stores all records as one whole answer, and returns the messages."""
-        fields = tuple(kho.Field(n, name, "", "string", 0, False, 0, 0, 99, False) for n, name in self.fields.items())
-        dataset = kho.Dataset(1, "data", "", "owner", "key", 0, kho.Action.SCAN, fields)
-        rows = [kho.Change(key, kho.Record(values)) for key, values in self.records.items()]
-        for row in rows:
-            row.record.key = row.key
+        rows = [kho.Change(each.key, each) for each in self.scanned()]
         with (
             contextlib.closing(command._open(self.database.url)) as database,
             contextlib.redirect_stderr(io.StringIO()) as messages,
         ):
             target = Target(database, "copy", "data")
             target.progress.clusters = ["test"]
-            target.apply(kho.Changes(begins, rows, True, b"1", 0), dataset)
+            target.apply(kho.Changes(begins, rows, True, b"1", 0), self.dataset())
         return messages.getvalue()
 
     def column(self, name: str, table: str = "copy") -> list:

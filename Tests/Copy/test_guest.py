@@ -4,6 +4,7 @@ import contextlib
 import os
 import subprocess
 import unittest
+from unittest import mock
 
 from answers import Answers
 from case import Case
@@ -28,6 +29,18 @@ class SQLite(Answers):
         program = f"import sqlite3; print(*sqlite3.connect('{path}').execute('SELECT count(*) FROM copy').fetchone())"
         command = ["/usr/bin/python3", "-I", "-c", program]
         self.assertEqual(subprocess.check_output(command, user=NOBODY, group=NOBODY, extra_groups=[]), b"3\n")
+
+    @unittest.skipUnless(os.getuid() == 0, "only root can give a file to any group")
+    def test_the_log_is_not_opened_to_another_group_than_the_files(self):
+        path = self.database.path
+        with contextlib.closing(sqlite.SQLite(str(path))) as database:
+            os.chown(path, -1, NOBODY)
+            path.chmod(0o640)
+            with mock.patch("os.chown", side_effect=PermissionError), mock.patch.object(sqlite, "report") as report:
+                database.scrub()
+                database.scrub()
+            self.assertEqual([each.stat().st_mode & 0o777 for each in path.parent.glob("*.db-???")], [0o600] * 2)
+            self.assertEqual(report.call_count, 1)
 
     def test_the_log_has_the_mode_that_the_file_gets_during_a_run(self):
         path = self.database.path

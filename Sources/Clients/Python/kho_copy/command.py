@@ -46,8 +46,8 @@ def _run(options: Options) -> None:
                 copier, has_started = Copier(credentials, target, options), True
                 return copier.run()
         except Transient as failure:
-            # At the start, a wrong password or a second kho-copy is likelier than an outage.
-            if not options.follow or not has_started:
+            # At the start, a wrong password or a second kho-copy is likelier than an outage. Read-only is neither.
+            if not options.follow or not (has_started or failure.status == Exit.DATABASE):
                 raise
             if copier is not None and copier.has_advanced:
                 seconds, reported = RETRY_SECONDS_MIN, ""

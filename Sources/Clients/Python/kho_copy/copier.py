@@ -9,7 +9,7 @@ import kho
 
 from .columns import described
 from .credentials import Credentials
-from .messages import Exit, Failure, Transient, report, wordings
+from .messages import Exit, Failure, Transient, Violation, report, wordings
 from .target import Target
 
 DENIED, PAUSED, INVALID_TOKEN, NO_CHANGES, LIMIT_REACHED = 2003, 2005, 3004, 3008, 4002
@@ -50,6 +50,8 @@ class Copier:
         self._target = target
         self._progress = target.progress
         self._options = options
+        #: The scans in a row that have begun without becoming whole.
+        self._open_scans = 0
         #: Whether an answer has been stored.
         self.has_advanced = False
 
@@ -85,14 +87,24 @@ class Copier:
             raise Failure(Exit.DENIED if is_unknown else Exit.FAILURE, *wordings(error)) from None
 
     def _copy(self) -> None:
-        """Goes on with the next token when one expires."""
+        """Goes on with the next token when one expires. A scan cannot be resumed, so it is repeated, but only once."""
         self._credentials.renew()
         while True:
             try:
                 return self._copy_on_one_client()
+            except Violation:
+                # A value that moves during a scan may be in two of its records.
+                if self._open_scans != 1:
+                    raise
             except kho.Unauthenticated:
                 if not self._credentials.renew():
                     raise
+                if self._open_scans > 1:
+                    raise Failure(
+                        Exit.DENIED,
+                        "a scan takes longer than a token lasts; ask for longer tokens or the right to watch",
+                        "một lần quét lâu hơn thời hạn của token; hãy đề nghị token dài hạn hơn hoặc quyền watch",
+                    ) from None
 
     def _copy_on_one_client(self) -> None:
         with self._credentials.client() as self._client:
@@ -155,6 +167,7 @@ class Copier:
         """Ends when the dataset can no longer be followed."""
         position = b"" if self._options.anew else bytes.fromhex(self._progress.position)
         wait = 0
+        self._open_scans = 0
         while True:
             try:
                 answer = self._caller.changes(self._options.dataset, position, wait, rows=CHANGES_ROWS)
@@ -178,6 +191,7 @@ class Copier:
         code, names = dataset.code, [each.name for each in dataset.fields]
         records, cluster = self._caller.scan(code), self._caller.cluster()
         begins, whole = True, False
+        self._open_scans += 1
         while not whole:
             try:
                 part = list(itertools.islice(records, SCAN_ROWS))
@@ -206,6 +220,7 @@ class Copier:
                 )
             yield kho.Changes(begins, [kho.Change(each.key, each) for each in part], whole, b"", 0, dataset=dataset)
             begins = False
+        self._open_scans = 0
 
     def _describe(self) -> kho.Dataset:
         datasets = self._caller.describe(self._options.dataset)

@@ -1,11 +1,8 @@
 """Where kho-copy connects, and as whom."""
 
-import contextlib
-from collections.abc import Iterator
-
 import kho
 
-from .messages import Exit, Failure
+from .messages import Exit, Failure, wordings
 
 #: The longest token that a node accepts.
 TOKEN_BYTES_MAX = 8192
@@ -15,8 +12,10 @@ class Credentials:
     """A context, which is read once, and a gateway's token file, which another program may renew at any time."""
 
     def __init__(self, context: str | None, token_file: str | None) -> None:
-        with _configuration():
+        try:
             self._settings = kho.context(context)
+        except kho.Invalid as error:
+            raise Failure(Exit.CONFIGURATION, error.args[0], error.vietnamese) from None
         self._path = token_file
         #: Empty without a token file.
         self.token = b""
@@ -29,8 +28,10 @@ class Credentials:
 
     def client(self) -> kho.Client:
         """A client that has not connected yet."""
-        with _configuration():
+        try:
             return kho.Client(**self._settings, program="kho-copy", program_version=kho.__version__)
+        except kho.Invalid as error:
+            raise Failure(Exit.CONFIGURATION, *wordings(error)) from None
 
     def renew(self) -> bool:
         """Whether the file has another token. One that is missing or empty may be in the middle of its renewal."""
@@ -45,11 +46,3 @@ class Credentials:
             return False
         self.token = token
         return True
-
-
-@contextlib.contextmanager
-def _configuration() -> Iterator[None]:
-    try:
-        yield
-    except kho.Invalid as error:
-        raise Failure(Exit.CONFIGURATION, error.args[0], error.vietnamese or error.args[0]) from None

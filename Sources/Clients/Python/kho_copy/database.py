@@ -26,6 +26,8 @@ class Database(abc.ABC):
     appended: str
     #: The condition that the list `{}` has a parameter.
     listed: str
+    #: Another remedy than dropping a constraint, as the end of a sentence in both languages.
+    remedy: tuple[str, str] = ("", "")
     #: The DB-API module, and its connection.
     driver: Any
     connection: Any
@@ -153,7 +155,7 @@ class Database(abc.ABC):
             if isinstance(error, self.driver.IntegrityError):
                 raise Violation(
                     Exit.DATABASE,
-                    f"{texts[0]}; the copy cannot go on until you drop that index or constraint",
-                    f"{texts[1]}; bản sao chỉ tiếp tục được sau khi xóa chỉ mục hoặc ràng buộc đó",
+                    f"{texts[0]}; the copy cannot go on until you drop that index or constraint{self.remedy[0]}",
+                    f"{texts[1]}; bản sao chỉ tiếp tục được sau khi xóa chỉ mục hoặc ràng buộc đó{self.remedy[1]}",
                 ) from None
             raise Failure(Exit.DATABASE, *texts) from None

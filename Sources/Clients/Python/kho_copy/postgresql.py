@@ -36,6 +36,10 @@ class PostgreSQL(Database):
     differs = "IS DISTINCT FROM"
     appended = "array_append({}, %s::text)"
     listed = "%s::text = ANY({})"
+    remedy = (
+        "; if values only move between records, a DEFERRABLE constraint can replace it",
+        "; nếu giá trị chỉ chuyển giữa các bản ghi, có thể thay bằng một ràng buộc DEFERRABLE",
+    )
 
     def __init__(self, url: str) -> None:
         try:

@@ -13,7 +13,7 @@ from typing import Any
 import kho
 
 from .database import Database
-from .messages import Exit, Failure, Transient
+from .messages import Exit, Failure, Transient, report
 
 #: How long a statement waits for another writer.
 BUSY_SECONDS = 60
@@ -39,11 +39,12 @@ class SQLite(Database):
             )
         self._path = os.path.realpath(path)
         self._lock: sqlite3.Connection | None = None
+        self._has_warned = False
         try:
             os.close(os.open(self._path, os.O_RDWR | os.O_CREAT, 0o600))
         except OSError as error:
             reason = f"{self._path}: {error.strerror}"
-            kind = Transient if error.errno in (errno.EROFS, errno.EACCES, errno.EPERM) else Failure
+            kind = Transient if error.errno == errno.EROFS else Failure
             raise kind(Exit.DATABASE, f"cannot open {reason}", f"không mở được {reason}") from None
         with self.failures():
             self.connection = sqlite3.connect(self._path, timeout=BUSY_SECONDS, isolation_level=None)
@@ -151,10 +152,25 @@ class SQLite(Database):
             return False
         try:
             status = os.stat(self._path)
+            mode = status.st_mode & 0o777
             for path in (f"{self._path}-wal", f"{self._path}-shm"):
-                with contextlib.suppress(PermissionError):
-                    os.chmod(path, status.st_mode & 0o777)
-                    os.chown(path, -1, status.st_gid)
+                try:
+                    if os.stat(path).st_gid != status.st_gid:
+                        os.chown(path, -1, status.st_gid)
+                except PermissionError:
+                    # The file keeps a group that may have no right to the database.
+                    if mode & 0o040 and not mode & 0o004:
+                        self._warn_of_group(status.st_gid)
+                        mode &= ~0o070
+                os.chmod(path, mode)
         except OSError:
             return False
-        return bool(status.st_mode & 0o044)
+        return bool(mode & 0o044)
+
+    def _warn_of_group(self, group: int) -> None:
+        if not self._has_warned:
+            report(
+                f"the group {group} cannot read the log of {self._path}; add the user of kho-copy to that group",
+                f"nhóm {group} không đọc được nhật ký của {self._path}; hãy thêm người dùng chạy kho-copy vào nhóm đó",
+            )
+        self._has_warned = True

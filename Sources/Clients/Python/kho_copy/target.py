@@ -15,7 +15,10 @@ from .table import Table
 
 
 class Target:
-    """Holds the copy's lock. Each change is one transaction; after a failed one the object must not be used."""
+    """Holds the copy's lock. Each change is one transaction; after a failed one the object must not be used.
+
+    A `Violation` from `apply` is the exception: it leaves the progress as it was.
+    """
 
     def __init__(self, database: Database, name: str, dataset: str) -> None:
         self._database = database
@@ -45,10 +48,11 @@ class Target:
         try:
             self._apply(answer, dataset)
         except Violation:
+            vars(self.progress).update(vars(before))
             if answer.whole or answer.begins or before.incoming:
                 raise
             # Records are of different moments until the copy is whole: a later answer may free the value.
-            vars(self.progress).update(vars(before), position="")
+            self.progress.position = ""
             report(
                 f"a constraint of {before.name} refuses a part of the changes, so they must arrive together",
                 f"một ràng buộc của {before.name} từ chối một phần các thay đổi, nên chúng phải được ghi cùng lúc",
