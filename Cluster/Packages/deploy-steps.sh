@@ -25,10 +25,10 @@ write_file() {
     for name; do sed -i "/^[a-z]*\.$name = /d" cluster.toml; done
 }
 
-# write_credentials SECRET [KEY]
+# write_credentials SECRET
 write_credentials() {
     install -d -m 0700 secrets
-    printf 'access_key_id = "%s"\nsecret_access_key = "%s"\n' "${2:-kho}" "$1" >secrets/store.toml
+    printf 'access_key_id = "kho"\nsecret_access_key = "%s"\n' "$1" >secrets/store.toml
 }
 
 # shown COMMAND…: as `expect`, and shows what it prints.
@@ -70,7 +70,7 @@ leaves_alone() {
     cat "$scratch/last"
     [ $status = "$1" ] || failed "${*:3} ends with $status, not $1"
     said "$2"
-    diff <(echo "$before") <(snapshot) >"$scratch/last" || failed "${*:3} has changed something"
+    diff <(echo "$before") <(snapshot) >>"$scratch/last" || failed "${*:3} has changed something"
 }
 
 is_deployed() {

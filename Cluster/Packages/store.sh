@@ -13,10 +13,9 @@ secret_access_key = $secret
 no_check_bucket = true
 END
 mkdir "$scratch/store"
-# The user kho has no right of its own, and the user reader may not write.
+# The user kho has no right of its own.
 jq -n --arg secret "$secret" '{identities: [
     {name: "admin", credentials: [{accessKey: "admin", secretKey: $secret}], actions: ["Admin"]},
-    {name: "reader", credentials: [{accessKey: "reader", secretKey: $secret}], actions: ["Read", "List"]},
     {name: "kho", credentials: [{accessKey: "kho", secretKey: $secret}]}]}' >"$scratch/store/s3.json"
 # SeaweedFS has its sockets at fixed paths in /tmp, so its folder becomes a /tmp of its own.
 start_store() {

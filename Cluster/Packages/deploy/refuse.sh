@@ -27,9 +27,12 @@ expect on n1 umount /var/lib/kho
 say "a wrong key of the store"
 write_credentials wrong
 leaves_alone 78 "the store cannot be read" kho deploy --yes
-write_credentials "$secret" reader
-leaves_alone 78 "key cannot write" kho deploy --yes
 write_credentials "$secret"
+
+say "a key that may only read"
+expect bucket '?policy=' --data-binary "$(jq '.Statement[].Action -= ["s3:PutObject"]' "$scratch/policy.json")"
+leaves_alone 78 "key cannot write" kho deploy --yes
+expect bucket '?policy=' --data-binary "@$scratch/policy.json"
 
 say "two runs at once"
 kho deploy --yes </dev/null >"$scratch/first" 2>&1 &

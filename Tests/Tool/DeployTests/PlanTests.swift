@@ -119,6 +119,15 @@ import Testing
         #expect(plan.leaving == [])
     }
 
+    @Test func aSiteThatBurntEarlierIsFencedBeforeClientsAreServed() throws {
+        var world = World(voters: ["n4"], others: [])
+        try world.deploy()
+        world["q2"].part = .query
+        var situation = world.situation
+        situation.cluster?.unfenced = ["earlier"]
+        #expect(Plan(situation).steps.suffix(3) == [.fence("earlier"), .add("q2"), .serve(["q2"])])
+    }
+
     @Test func aNodeRunsItsNewReleaseBeforeItGetsNewKeys() throws {
         var world = try deployed()
         world["n1"].hasPackages = false
