@@ -11,7 +11,7 @@ package struct Query: Sendable {
         /// Whether the column's texts are ordered by `Alphabet`, which no index does.
         package var isAlphabetical: Bool = false
 
-        /// Whether the column is the key, which then descends. Ascending keys need no order.
+        /// Whether the column is the key, which then descends or is alphabetical. Ascending keys need no order.
         package var isByKey: Bool { column.field == KeyColumn.id }
     }
 
@@ -121,8 +121,9 @@ package struct Query: Sendable {
                     message: "the order names a field that the dataset lacks, or that the caller does not see")
             }
             guard !isFolded else { throw Failure(message: "an order cannot fold the key") }
-            guard !written.isAlphabetical else { throw Failure(message: unfitForAlphabet) }
-            return isDescending ? Order(column: Column(KeyColumn.id), isDescending: true) : nil
+            guard isDescending || written.isAlphabetical else { return nil }
+            return Order(
+                column: Column(KeyColumn.id), isDescending: isDescending, isAlphabetical: written.isAlphabetical)
         }
         guard !isFolded || field.kind == .string else { throw Failure(message: "only a string can be folded") }
         guard !written.isAlphabetical || field.kind == .string else { throw Failure(message: unfitForAlphabet) }

@@ -112,6 +112,45 @@ import Testing
         #expect(emptyTable(try choice(most + " w17", in: new), of: new).contains(more))
     }
 
+    @Test func anEmptyResultOfAConditionOnACodeLeadsToTheSearch() throws {
+        let browsed = dataset(texts: 1)
+        func table(_ query: String) throws -> String {
+            let parameters = try RequestTarget("/?" + query).query
+            let chosen = try #require(RecordChoice(parameters, of: browsed))
+            let site = OpenDataPages(url: "https://data.example.vn", site: Site())
+            let pages = DatasetPages(site: site, dataset: browsed, language: .english)
+            return pages.table(RecordListing(choice: chosen)).text
+        }
+        for query in ["column=xa&op=words&value=Yen", "eq.xa=Yen"] {
+            let text = try table(query)
+            #expect(text.contains("compares the code, not its name."))
+            #expect(text.contains("/records?q=Yen\""))
+        }
+        for query in ["eq.t1=Yen", "ne.xa=Yen", "empty.xa="] {
+            let text = try table(query)
+            #expect(!text.contains("compares the code"))
+        }
+    }
+
+    @Test func keysAreSortedByTheAlphabetOrElseByTheirBytes() throws {
+        let browsed = dataset(texts: 1)
+        for (query, direction) in [("/?sort=ma", ""), ("/?sort=-ma", " DESC")] {
+            let chosen = RecordChoice(try RequestTarget(query).query, of: browsed)
+            let (alphabet, bytes): (String, String) = ("vi(ma)" + direction, "ma" + direction)
+            #expect(chosen?.order == alphabet)
+            #expect(chosen?.sortedByIndex(of: browsed)?.order == bytes)
+        }
+    }
+
+    @Test func noConditionIsAdvisedForAList() throws {
+        var published = OpenDataExamples.hostile
+        published.schema = Schema(version: 1, fields: [FieldDefinition(id: FieldID(2), name: "tags", kind: .list)])
+        let browsed = BrowsedDataset(published, of: OpenDataExamples.catalogue)
+        let text = emptyTable(try choice("a", in: browsed), of: browsed)
+        #expect(text.contains("does not look in lists: tags."))
+        #expect(!text.contains("add a condition"))
+    }
+
     @Test func theBeginningOfAKeyKeepsItsInnerBlanksAndIsCutToAKey() throws {
         for (query, prefix) in [
             ("a%C2%A0b%0A", "a\u{A0}b"), (String(repeating: "a", count: 508), String(repeating: "a", count: 507)),

@@ -101,6 +101,19 @@ import Wire
         #expect(last == nil)
     }
 
+    @Test func keysAreInTheAlphabet() async throws {
+        let world = try await World.logged(houses: 0)
+        let (houses, first) = (try world.dataset("houses"), try world.house(0, in: "219"))
+        for key in ["y0", "E1", "d2", "A3", "b4"] {
+            let put = WriteOperation(kind: .put, dataset: houses, key: Array(key.utf8), fields: first.fields)
+            try await world.write(put)
+        }
+        let owner = try await Asker(world, as: "own")
+        #expect(try await finish(try await begin("vi(key)", as: owner), as: owner) == [3, 4, 2, 1, 0])
+        #expect(try await finish(try await begin("vi(key) DESC", as: owner), as: owner) == [0, 1, 2, 4, 3])
+        await world.stop()
+    }
+
     @Test func namesAreInTheAlphabetBesideAnIndexOfTheirField() async throws {
         let world = try await World.logged(houses: 0)
         for (house, name) in ["Yên Bái", "Điện Biên", "Dĩ An", "Ân Thi", "Duy Tiên", "Ayun Pa"].enumerated() {
@@ -110,7 +123,7 @@ import Wire
         let owner = try await Asker(world, as: "own")
         #expect(try await finish(try await begin("vi(name)", as: owner), as: owner) == [5, 3, 2, 4, 1, 0])
         #expect(try await owner.page(order: "VI ( name ) desc").numbers == [0, 1, 4, 2, 3, 5])
-        for order in ["vi(capital)", "vi(key)", "vi(fold(name))"] {
+        for order in ["vi(capital)", "fold(key)", "vi(fold(name))"] {
             #expect(try await failure { try await owner.page(order: order) }?.code == .invalidCondition)
         }
         await world.stop()

@@ -89,7 +89,7 @@ struct BrowsedDataset: Sendable {
     /// The column by which the node can sort this field, at least in a small dataset.
     func order(by field: FieldDefinition) -> String? {
         let mayBeSmall: Bool = (published.figures?.records ?? 0) <= Limits.webSmallRecords
-        if hasAlphabet, mayBeSmall, field.kind == .string, field.codeList == nil, field.id != KeyColumn.id {
+        if hasAlphabet, mayBeSmall, field.kind == .string, field.codeList == nil {
             return WrittenOrder.alphabetical(field.name)
         }
         if let indexed = indexedOrder(by: field) { return indexed }

@@ -74,12 +74,32 @@ extension DatasetPages {
 
     /// Says what the search has left out, so that nobody takes a missing record for one that does not exist.
     func searchLimits(_ choice: RecordChoice, isEmpty: Bool) -> HTML {
-        guard let search = choice.search else { return "" }
+        let codes: HTML = isEmpty ? comparedCodes(choice) : ""
+        guard let search = choice.search else { return codes }
         var notes: [String] = []
         if search.isShortened { notes.append(words.firstWordsOnly) }
         if !search.incomplete.isEmpty { notes.append(words.incompleteSearch(search.incomplete)) }
-        if isEmpty, !dataset.unsearched.isEmpty { notes.append(words.unsearched(dataset.unsearched)) }
+        let lists: [FieldDefinition] = dataset.unsearched.filter { $0.kind == .list }
+        let others: [FieldDefinition] = dataset.unsearched.filter { $0.kind != .list }
+        if isEmpty, !others.isEmpty { notes.append(words.unsearched(others)) }
+        if isEmpty, !lists.isEmpty { notes.append(words.unsearchedLists(lists)) }
         let paragraphs: [HTML] = notes.map { "<p class=\"notice\">\($0)</p>\n" }
+        return "\(codes)\(paragraphs)"
+    }
+
+    /// Says which conditions compare a code, whose name the table shows, and offers the search, which finds names.
+    private func comparedCodes(_ choice: RecordChoice) -> HTML {
+        let excluding: [ColumnCondition.Operator] = [.notEqual, .lacksWords, .notAmong]
+        var paragraphs: [HTML] = []
+        for condition in choice.conditions where dataset.codeLists[condition.column.id] != nil {
+            guard let value = condition.values.first, !excluding.contains(condition.comparison) else { continue }
+            var other: RecordChoice = choice.without(condition)
+            other.text = other.searched == .words && !other.text.isEmpty ? "\(other.text) \(value)" : value
+            other.searched = .words
+            let offer: HTML = link(to: other, "", "\(words.searchInstead(value))")
+            let shown: HTML = dataset.hasQuestions ? offer : ""
+            paragraphs.append("<p class=\"notice\">\(words.comparedByCode(condition.column)) \(shown)</p>\n")
+        }
         return "\(paragraphs)"
     }
 

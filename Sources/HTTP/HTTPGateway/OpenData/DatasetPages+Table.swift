@@ -48,14 +48,22 @@ extension DatasetPages {
     private func keyHeading(_ listing: RecordListing) -> HTML {
         let (choice, key) = (listing.choice, dataset.key)
         let title: HTML = "\(isolated: key.title)"
+        let column: String = dataset.order(by: key) ?? key.name
+        let reversed = choice.sorted(.init(field: key, column: column, isDescending: true))
         guard let sort = choice.sort else {
-            let reversed = choice.sorted(.init(field: key, column: key.name, isDescending: true))
             let content: HTML = listing.isSmall ? sortLink(title, "↑", to: reversed) : title
             return "<th scope=\"col\" aria-sort=\"ascending\">\(content)</th>"
         }
-        let isReversed: Bool = sort.field.id == key.id
-        let state: HTML = isReversed ? " aria-sort=\"descending\"" : ""
-        return "<th scope=\"col\"\(state)>\(sortLink(title, isReversed ? "↓" : "↕", to: choice.sorted(nil)))</th>"
+        guard sort.field.id == key.id else {
+            return "<th scope=\"col\">\(sortLink(title, "↕", to: choice.sorted(nil)))</th>"
+        }
+        guard sort.isDescending else {
+            return "<th scope=\"col\" aria-sort=\"ascending\">\(sortLink(title, "↑", to: reversed))</th>"
+        }
+        // Without a sort, keys are in the order of their bytes.
+        let ascending: RecordChoice.Sort? =
+            column == key.name ? nil : RecordChoice.Sort(field: key, column: column, isDescending: false)
+        return "<th scope=\"col\" aria-sort=\"descending\">\(sortLink(title, "↓", to: choice.sorted(ascending)))</th>"
     }
 
     private func heading(of field: FieldDefinition, _ listing: RecordListing) -> HTML {

@@ -136,7 +136,7 @@ struct RecordChoice: Equatable, Sendable {
             let name = String(decoding: value.utf8.dropFirst(isDescending ? 1 : 0), as: UTF8.self)
             guard let field = dataset.compared.first(where: { $0.name == name }), let column = dataset.order(by: field)
             else { return false }
-            let isUsual: Bool = field.id == KeyColumn.id && !isDescending
+            let isUsual: Bool = field.id == KeyColumn.id && column == field.name && !isDescending
             sort = isUsual ? nil : Sort(field: field, column: column, isDescending: isDescending)
         case "after": after = value
         case "token":
@@ -190,9 +190,11 @@ struct RecordChoice: Equatable, Sendable {
         return choice
     }
 
-    /// The same page in the order of an index. Nil if the sorted field has none, or that is its order already.
+    /// The same page in the order of an index or of the keys' bytes. Nil if there is none, or that is its order.
     func sortedByIndex(of dataset: BrowsedDataset) -> RecordChoice? {
-        guard let sort, let column = dataset.indexedOrder(by: sort.field), column != sort.column else { return nil }
+        guard let sort else { return nil }
+        let indexed: String? = sort.field.id == KeyColumn.id ? sort.field.name : dataset.indexedOrder(by: sort.field)
+        guard let column = indexed, column != sort.column else { return nil }
         var choice = self
         choice.sort = Sort(field: sort.field, column: column, isDescending: sort.isDescending)
         return choice

@@ -19,6 +19,15 @@ extension Words {
         let list: String = fields.map(\.shownTitle).joined(separator: ", ")
         return say("The search does not look in: \(list). Leave their values out, or add a condition.")
     }
+    func unsearchedLists(_ fields: [FieldDefinition]) -> String {
+        let list: String = fields.map(\.shownTitle).joined(separator: ", ")
+        return say("The search does not look in lists: \(list). Leave their values out, or download the records.")
+    }
+    func comparedByCode(_ field: FieldDefinition) -> String {
+        let title: String = field.shownTitle
+        return say("A condition on “\(title)” compares the code, not its name.")
+    }
+    func searchInstead(_ text: String) -> String { say("Search for “\(text)” instead") }
 
     var valueHint: String {
         say("Type a value as the table shows it, and a code without its name. Separate several values by semicolons.")

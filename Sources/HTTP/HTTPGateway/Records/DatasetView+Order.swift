@@ -19,7 +19,9 @@ extension DatasetView {
     func maySort(by order: String) -> Bool {
         guard !order.isEmpty else { return false }
         let written = WrittenOrder(order)
-        guard let field = description.schema.field(named: written.name) else { return written.isDescending }
+        guard let field = description.schema.field(named: written.name) else {
+            return written.isDescending || written.isAlphabetical
+        }
         let column = Records.Column(field.id, isFolded: written.isFolded).text(written.name)
         return written.isAlphabetical || description.summary?.orders.contains(column) != true
     }

@@ -3,7 +3,7 @@ import Core
 import Records
 
 /// Makes the positions of an order from records: the column as an index has it, or its key by `Alphabet`; then the
-/// record's key. In the order of keys a position is the key alone.
+/// record's key. In the order of the keys' bytes a position is the key alone.
 struct SortColumn {
     let kind: ValueKind
     let isDescending: Bool
@@ -16,7 +16,7 @@ struct SortColumn {
     init(_ order: Query.Order, _ schema: Schema) {
         kind = schema.field(order.column.field)?.kind ?? .string
         isDescending = order.isDescending
-        keyBytesMax = order.isByKey ? Limits.recordKeyBytes : Limits.sortedKeyBytes
+        keyBytesMax = order.isByKey && !order.isAlphabetical ? Limits.recordKeyBytes : Limits.sortedKeyBytes
         column = order.isByKey ? nil : order.column
         isAlphabetical = order.isAlphabetical
     }
@@ -34,6 +34,9 @@ struct SortColumn {
                 out.append(1)
                 Alphabet.appendKey(of: content, to: &out)
             }
+        } else if isAlphabetical {
+            out.append(1)
+            key.withUnsafeBytes { Alphabet.appendKey(of: $0, to: &out) }
         }
         key.withUnsafeBytes { out.append(contentsOf: $0) }
         return true
