@@ -37,6 +37,12 @@ import Testing
         #expect(joined.warned.contains("line breaks in keys as spaces"))
     }
 
+    @Test func aTabInANameIsASpace() throws {
+        let file = try InferredFile.of("Tên dự án,Xã\nMở chợ,An\nXây mới \ttrạm bơm,An\nSửa cầu,An\n")
+        #expect(file.storedKeys == ["Mở chợ", "Xây mới trạm bơm", "Sửa cầu"])
+        #expect(file.warned.contains("tabs and line breaks in keys as spaces"))
+    }
+
     /// An import must find the records that release 0.5.0 stored under these keys.
     @Test(arguments: [("a  b", false), ("a\u{A0}b", false), ("a \u{3000}b", false), ("a\r\nb", true), (" a\nb", true)])
     func storedKeysKeepTheirWhiteSpace(_ key: String, _ isExact: Bool) throws {
@@ -65,6 +71,17 @@ import Testing
         let file = try InferredFile.of(text)
         #expect(file.keyColumns == "nhom,dot")
         #expect(file.records.count == 8)
+    }
+
+    @Test(arguments: [
+        ("3 1 5 2 4", true), ("1 2 4 5 6", true), ("101 102 103 104", true), ("1 2 3 9", false),
+        ("2021 2022 2023 2024", false), ("011 012 013 014", false),
+        ("2400000001 2400000002 2400000003 2400000004", false),
+    ])
+    func aCountIsKnownByItsValues(_ cells: String, _ counts: Bool) throws {
+        let rows: [String] = cells.split(separator: " ").map { "\($0),a\n" }
+        let file = try InferredFile.of("Mã,Loại\n" + rows.joined())
+        #expect(file.warned.contains("the key may only count the rows") == counts)
     }
 
     @Test func aPersonsCodeIsPreferredToWhatIsUniqueByChance() throws {

@@ -70,7 +70,7 @@ package struct KeyText: Sendable {
         guard string.withUTF8({ $0.elementsEqual(text) }) else {
             throw Failure(rule: .notUTF8, message: "the key is not UTF-8")
         }
-        if !reading.isExact, Self.hasLineBreak(text) {
+        if !reading.isExact, Self.hasBreak(text) {
             string = Self.oneLine(text)
             guard !string.isEmpty else { throw .missing }
         }
@@ -92,12 +92,15 @@ package struct KeyText: Sendable {
         return Array(string.utf8)
     }
 
-    static func hasLineBreak(_ text: UnsafeRawBufferPointer) -> Bool { text.contains { $0 == 0x0A || $0 == 0x0D } }
+    /// Whether the text has a line break or a tab.
+    static func hasBreak(_ text: UnsafeRawBufferPointer) -> Bool { text.contains { isBreak($0) } }
 
-    /// The text with one space for each line break and the white space around it. Keys are stored, so any other white
-    /// space must stay as it is.
+    private static func isBreak(_ byte: UInt8) -> Bool { byte == 0x09 || byte == 0x0A || byte == 0x0D }
+
+    /// The text with one space for each line break or tab and the white space around it. Keys are stored, so any other
+    /// white space must stay as it is.
     private static func oneLine(_ text: UnsafeRawBufferPointer) -> String {
-        text.split { $0 == 0x0A || $0 == 0x0D }
+        text.split { isBreak($0) }
             .map { String(decoding: UnsafeRawBufferPointer(rebasing: $0).trimmed, as: UTF8.self) }
             .filter { !$0.isEmpty }.joined(separator: " ")
     }

@@ -45,6 +45,7 @@ struct ColumnProfile {
     private(set) var codes = 0
     /// The values are 1, 2, 3 and so on, or 0, 1, 2.
     var countsRows: Bool { counter.isCounting }
+    var nearlyCountsRows: Bool { counter.nearlyCounts }
     private var counter: RowCounter = RowCounter()
 
     private static let plainTextsMin = 64

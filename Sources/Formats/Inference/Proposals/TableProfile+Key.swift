@@ -28,9 +28,10 @@ extension TableProfile {
         columns.indices.compactMap { index in rank(index).map { ($0, index) } }.sorted { $0 < $1 }.map(\.1)
     }
 
-    /// Whether the column only counts the records, whatever its title.
+    /// Whether the column may only count the records, whatever its title and their order.
     func countsRows(_ index: Int) -> Bool {
-        columns[index].values > 0 && (columns[index].countsRows || index == 0 && firstCells.isCounting)
+        if columns[index].nearlyCountsRows { return true }
+        return columns[index].values > 0 && (columns[index].countsRows || index == 0 && firstCells.isCounting)
     }
 
     /// Whether the column only counts the records, under no title or a usual one.

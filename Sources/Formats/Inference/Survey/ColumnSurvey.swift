@@ -45,7 +45,7 @@ struct ColumnSurvey {
 
     /// The first line with a text that is written as an export writes it, and loses white space or `="…"`.
     private(set) var shortenedLine = 0
-    /// Whether the column is the key or a part of it, and then the first line with a line break inside its cell.
+    /// Whether the column is the key or a part of it, and then the first line with a line break or tab in its cell.
     let isInKey: Bool
     private(set) var wrappedKeyLine: Int = 0
 
@@ -68,7 +68,7 @@ struct ColumnSurvey {
         guard !text.isEmpty else { return }
         if let rest = Apostrophe.removed(from: text) { (text, hasApostrophes) = (rest, true) }
         if firstLine == 0 { firstLine = line }
-        if isInKey, wrappedKeyLine == 0, KeyText.hasLineBreak(text) { wrappedKeyLine = line }
+        if isInKey, wrappedKeyLine == 0, KeyText.hasBreak(text) { wrappedKeyLine = line }
         // Rejected, and no evidence of how values are written.
         if Words.isWithheld(text) { return }
         switch column.target {

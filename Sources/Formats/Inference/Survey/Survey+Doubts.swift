@@ -38,7 +38,7 @@ extension Survey {
             letterLine = 0
         }
         let findings: [(text: String, line: Int)] = [
-            ("line breaks in keys as spaces", found.wrappedKeyLine),
+            ("tabs and line breaks in keys as spaces", found.wrappedKeyLine),
             ("JSON numbers like 500.000 as 500", found.groupedLine),
             ("dates of 1905 that may be years alone", found.yearLine),
             ("years of two digits as 1930 to 2029", takesShortYears ? found.moments.shortYearLine : 0),

@@ -241,7 +241,7 @@ struct Survey {
     }
 
     private func hasWrappedKey(_ row: FileRow) -> Bool {
-        columns.indices.contains { columns[$0].isInKey && row.withText(at: $0, KeyText.hasLineBreak) }
+        columns.indices.contains { columns[$0].isInKey && row.withText(at: $0, KeyText.hasBreak) }
     }
 
     /// Whether the row has the word for a total instead of a key, and besides only numbers or counts: `3 cơ sở`.
@@ -271,7 +271,7 @@ struct Survey {
             keys.insert(key)
             order?.add(key)
             // A record may be stored with the line break, and a mirror must not remove it.
-            if KeyText.hasLineBreak(text) { keys.insert(text) }
+            if KeyText.hasBreak(text) { keys.insert(text) }
         }
     }
 
