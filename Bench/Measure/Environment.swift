@@ -7,17 +7,19 @@ package enum EnvironmentProbe {
     /// - Parameters:
     ///   - folder: where the data of the targets lie.
     ///   - checkout: the folder of the sources, for their revision.
-    package static func look(folder: String, checkout: String?) -> RunEnvironment {
+    ///   - asksCompiler: whether to run `swift --version`, which may take seconds. Otherwise the compiler is `unknown`.
+    package static func look(folder: String, checkout: String?, asksCompiler: Bool = true) -> RunEnvironment {
         #if DEBUG
         let build = "debug", settings = "assertions on"
         #else
         let build = "release", settings = "-O, whole modules"
         #endif
         let isDynamic = text("/proc/self/maps")?.contains("libswiftCore.so") ?? false
+        let found: String? = asksCompiler ? compiler : "unknown"
         return RunEnvironment(
             processor: processor ?? "unknown", processors: ProcessInfo.processInfo.activeProcessorCount,
             memoryBytes: ProcessInfo.processInfo.physicalMemory, kernel: kernel, diskSyncNanoseconds: diskSync(in: folder), build: build,
-            settings: "\(settings); the standard library is linked \(isDynamic ? "dynamically" : "statically")", compiler: compiler, revision: checkout.flatMap(revision) ?? "unknown", loadBefore: load)
+            settings: "\(settings); the standard library is linked \(isDynamic ? "dynamically" : "statically")", compiler: found, revision: checkout.flatMap(revision) ?? "unknown", loadBefore: load)
     }
 
     private static var processor: String? {

@@ -101,7 +101,7 @@ package struct RunEnvironment: Codable, Sendable, Equatable {
     package var build: String
     /// With which settings that build is made, and how the standard library is linked; absent in results of before.
     package var settings: String?
-    /// What `swift --version` says where this ran; absent if there is none, or in results of before.
+    /// What `swift --version` says where this ran; `unknown` against a running cluster; absent if there is none, or in results of before.
     package var compiler: String?
     /// The revision of the checkout, with `+` if files were changed.
     package var revision: String

@@ -61,7 +61,7 @@ struct RunCommand: AsyncParsableCommand {
             throw BenchError("\(workload.name) imports beside its load, and a profile cannot tell whose time is whose", remedy: "leave --profile out, or take lgsp-lookup or bulk-import")
         }
         let control = try stop.control(of: workload, on: target, start: start, isProfiled: profile)
-        let machine = MeasureOptions.environment(startsKho: target == "kho" && !choice.isRunningCluster)
+        let machine = MeasureOptions.environment(startsKho: target == "kho" && !choice.isRunningCluster, isRunningCluster: choice.isRunningCluster)
         let environment = try placement.apply(to: machine, placesTargets: !choice.isRunningCluster)
         let folder = try options.checkedFolder("\(target)-\(workload.name)-\(shape)", replaces: !choice.isRunningCluster)
         try await Stage.whileSet {

@@ -88,7 +88,7 @@ struct SearchCommand: AsyncParsableCommand {
         let workload = try choice.workload(named: workload), objective = try Objective(slo)
         try LoadShape("open-\(from)").check(target: target)
         let control = try stop.control(of: workload, on: target)
-        let machine = MeasureOptions.environment(startsKho: target == "kho" && !choice.isRunningCluster)
+        let machine = MeasureOptions.environment(startsKho: target == "kho" && !choice.isRunningCluster, isRunningCluster: choice.isRunningCluster)
         let environment = try placement.apply(to: machine, placesTargets: !choice.isRunningCluster)
         let folder = try options.checkedFolder("search-\(target)-\(workload.name)", replaces: !choice.isRunningCluster)
         // A comparison of one target: its report has the picture of the rate against p99.

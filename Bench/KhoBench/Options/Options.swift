@@ -52,8 +52,9 @@ struct MeasureOptions: ParsableArguments {
     /// Looks at the machine; says at once what spoils every figure.
     ///
     /// - Parameter startsKho: whether nodes are started here. Only then are their programs hashed, which takes seconds.
-    static func environment(startsKho: Bool = true) -> RunEnvironment {
-        var environment = EnvironmentProbe.look(folder: FileManager.default.temporaryDirectory.path, checkout: Places.checkout)
+    /// - Parameter isRunningCluster: whether the target is a tester's cluster, of which this machine's compiler says nothing.
+    static func environment(startsKho: Bool = true, isRunningCluster: Bool = false) -> RunEnvironment {
+        var environment = EnvironmentProbe.look(folder: FileManager.default.temporaryDirectory.path, checkout: Places.checkout, asksCompiler: !isRunningCluster)
         let programs = MeasuredProgram.all(startsKho: startsKho)
         environment.programs = programs.map(\.description)
         environment.programsAreOlderThanSources = Places.checkout.map { checkout in programs.contains { $0.isOlder(thanSourcesIn: checkout) } }

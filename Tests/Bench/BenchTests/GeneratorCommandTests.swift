@@ -84,6 +84,11 @@ import Testing
         #expect(hashed.map { String($0.prefix { $0 != " " }) } == ["kho-bench"])
     }
 
+    @Test func theCompilerNeedNotBeStarted() {
+        let environment = EnvironmentProbe.look(folder: "/nonexistent", checkout: nil, asksCompiler: false)
+        #expect(environment.compiler == "unknown")
+    }
+
     @Test func ctrlCKeepsWhatWasMeasured() async throws {
         let folder: TemporaryFolder = try TemporaryFolder(prefix: "kho-bench-test")
         let log: String = folder.path + "/log"
