@@ -2958,17 +2958,23 @@ def context(name: str | None = None) -> dict[str, Any]:
     return {"nodes": nodes, "certificate": found["certificate"], "key": found["key"], "authority": found["ca"]}
 
 
+def _chosen_context(name: str | None) -> tuple[str | None, str, dict[str, Any]]:
+    """The name of the context that applies, if any, and the path and settings of the file of contexts."""
+    folder = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")
+    path = os.environ.get("KHO_CONTEXT_FILE") or f"{folder}/kho/contexts.toml"
+    file = _read_settings(path)
+    if name is None:
+        name = os.environ.get("KHO_CONTEXT") or file.get("current")
+    return name, path, file
+
+
 def _layers(name: str | None) -> list[tuple[str, dict[str, Any]]]:
     """Sources and their settings, the strongest first."""
     variables: dict[str, Any] = {key: os.environ[each] for key, each in _VARIABLES.items() if os.environ.get(each)}
     if "endpoints" in variables:
         variables["endpoints"] = variables["endpoints"].replace(",", " ").split()
     layers = [("KHO_CERT, KHO_KEY", variables)]
-    folder = os.environ.get("XDG_CONFIG_HOME") or os.path.expanduser("~/.config")
-    path = os.environ.get("KHO_CONTEXT_FILE") or f"{folder}/kho/contexts.toml"
-    file = _read_settings(path)
-    if name is None:
-        name = os.environ.get("KHO_CONTEXT") or file.get("current")
+    name, path, file = _chosen_context(name)
     if name is not None:
         chosen = file.get("contexts", {}).get(name)
         if not isinstance(chosen, dict):

@@ -298,11 +298,13 @@ class Copier:
                     "KHO-2003 a gateway has no right to records; give a system's token with --token-file",
                     "KHO-2003 cổng kết nối không có quyền đọc bản ghi; hãy nêu token của hệ thống bằng --token-file",
                 )
+            context = self._credentials.context
+            english, vietnamese = (f" (context {context})", f" (ngữ cảnh {context})") if context else ("", "")
             return Failure(
                 Exit.DENIED,
-                f"KHO-2003 the cluster {cluster} has no dataset {code} that the caller may scan; "
+                f"KHO-2003 the cluster {cluster} has no dataset {code} that {principal}{english} may scan; "
                 "check the code and --context",
-                f"KHO-2003 cụm {cluster} không có tập dữ liệu {code} mà bên gọi được quét; "
+                f"KHO-2003 cụm {cluster} không có tập dữ liệu {code} mà {principal}{vietnamese} được quét; "
                 "hãy kiểm tra mã và --context",
             )
         self._target.revoke(self._options.delete_when_revoked)

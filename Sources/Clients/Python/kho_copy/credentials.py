@@ -14,6 +14,8 @@ class Credentials:
     def __init__(self, context: str | None, token_file: str | None) -> None:
         try:
             self._settings = kho.context(context)
+            #: The context's name; None if the settings come from elsewhere.
+            self.context = kho._chosen_context(context)[0]
         except kho.Invalid as error:
             raise Failure(Exit.CONFIGURATION, error.args[0], error.vietnamese) from None
         self._path = token_file
