@@ -20,6 +20,7 @@ say "a second workstation has only the file and the secrets"
 mkdir "$scratch/second" && cp -a cluster.toml secrets "$scratch/second" && cd "$scratch/second" || exit
 HOME=$scratch/second
 leaves_alone 0 "begins with the archive" kho restore --site second --dry-run
+said "erasures and revocations after that time are lost too"
 converse "kho restore --site second" "type the cluster's name" bac-giang
 expect grep '^active = "second"' cluster.toml
 holds() {
@@ -52,5 +53,7 @@ said "q1 has its disclosure log back"
 check_load
 has_roles n1:voter n2:voter n3:voter n4:learner q1:query q2:query
 expect on n1 sh -c 'ls /var/lib/kho/data.*/identity'
+expect on n1 sh -c 'ls /var/lib/kho/data/audit.jsonl-*'
+leaves_alone 0 "on n1: delete it when the cluster is healthy" kho deploy
 query=${address[q1]} holds
 is_deployed

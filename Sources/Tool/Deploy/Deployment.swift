@@ -21,6 +21,7 @@ package struct Deployment {
     package func run(isDryRun: Bool, yes: Bool, removals: [String], finishesUpgrade: Bool) async throws {
         try await Session.telling {
             let session = try await Session(ClusterFile.load(path), for: .deploy, isDryRun: isDryRun)
+            defer { session.warnOfOldData() }
             let hasActed = try await session.converge(.init(isDryRun: isDryRun, yes: yes, removals: removals))
             if !isDryRun { try session.writeHandouts() }
             let canRise = session.found.status?.canRise == true
@@ -81,6 +82,20 @@ package struct Deployment {
 }
 
 extension Session {
+    /// Names the data directories that were set aside, since no node knows of them.
+    func warnOfOldData() {
+        for machine in found.machines {
+            let name = machine.name
+            let unkept = machine.report.all("unkept")
+            for path in machine.report.all("aside") + unkept {
+                StandardStreams.warn("no erasure reaches \(path) on \(name): delete it when the cluster is healthy")
+            }
+            for path in unkept {
+                StandardStreams.warn("first keep \(path)/audit.jsonl* of \(name), whose acts kho audit may lack")
+            }
+        }
+    }
+
     /// To be called when nothing is left to do, so that the machines that answer are the members.
     func writeHandouts() throws {
         try Handouts(file: file).write(members: found.machines.map(\.node), clusterID: found.clusterID)

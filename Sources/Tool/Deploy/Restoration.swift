@@ -46,7 +46,7 @@ package struct Restoration {
                 StandardStreams.note("the cluster has been restored already")
                 if !isDryRun { try activate(file) }
             } else {
-                if target == nil { try checkIsLost(session.found, voters: voters) }
+                if target == nil { try checkIsLost(session, voters: voters) }
                 guard try await begin(in: session, at: target, consent) else { return }
                 consent.yes = true
             }
@@ -56,6 +56,7 @@ package struct Restoration {
             }
             guard !isDryRun else { return }
             try session.writeHandouts()
+            session.warnOfOldData()
             StandardStreams.say("the cluster serves from site \(file.active)")
         }
     }
@@ -86,10 +87,12 @@ package struct Restoration {
     }
 
     /// - Parameter voters: those of the file, which count if no member answers.
-    private func checkIsLost(_ found: Inspection, voters: [String]) throws(CommandError) {
+    private func checkIsLost(_ session: Session, voters: [String]) throws(CommandError) {
+        let found = session.found
         let names = found.status?.voters.map(\.name) ?? voters
         let isMajorityLeft = found.own.count { names.contains($0.name) } > names.count / 2
         guard found.status?.leader != nil || isMajorityLeft && !force else { return }
+        if site == nil { session.warnOfOtherSite() }
         throw CommandError(
             8005, "a majority of the voters is left, so the cluster is not lost",
             remedy: "kho deploy starts or replaces nodes, and moves to the active site; --at goes back in time")
@@ -126,6 +129,9 @@ package struct Restoration {
         let source = target == nil ? try choose(in: session, readingOn: first) : nil
         let loss: Message = target?.phrase ?? TimeOption.phrase(source?.time ?? 0)
         StandardStreams.say("all writes after \(loss) are lost")
+        if target == nil {
+            StandardStreams.warn("erasures and revocations after that time are lost too: repeat them afterwards")
+        }
         guard !isDryRun else { return false }
         if confirmation == nil {
             guard Confirmation.isPossible else {
@@ -138,7 +144,6 @@ package struct Restoration {
         }
         let founder = source?.node ?? first
         try found(on: founder, from: source, in: session)
-        StandardStreams.note("this command takes the backup itself, and query nodes get their logs back when they join")
         try activate(file)
         // The new cluster knows only the cluster of its data as a predecessor, which need not be the one that ran last.
         let others = session.found.machines.filter { $0.cluster != nil && $0.name != founder }.map(\.name)

@@ -11,6 +11,7 @@ enum MachineScript {
         mapfile -t arguments <"$bundle/arguments"
         node=${arguments[1]}
         export KHO_LANG=${arguments[0]} LC_ALL=C.UTF-8 PATH=$PATH:/usr/sbin:/sbin DEBIAN_FRONTEND=noninteractive
+        export KHO_IN_DEPLOY=1
         config=/etc/kho/khod.toml data=/var/lib/kho/data key=/var/lib/kho/keys/backup.key marks=/run/kho-deploy
         stamp=$(date -u +%Y%m%dT%H%M%SZ)
         umask 022
@@ -28,6 +29,20 @@ enum MachineScript {
             [[ $(readlink /proc/"$(property "$1" MainPID)"/exe) == /usr/lib/kho/*' (deleted)' ]] ||
                 [ "$(cat "$marks/$1" 2>/dev/null)" = "$(property "$1" InvocationID)" ]
         }
+
+        # audits DIRECTORY COMMAND...: runs the command with each audit file of a directory that was set aside, and
+        # the name under which the node reads it as a rotated file. That name stays the same from move to move.
+        audits() {
+            local path name
+            for path in "$1"/audit.jsonl "$1"/audit.jsonl[.-][0-9]*; do
+                [ -s "$path" ] || continue
+                name=$data/audit.jsonl-$(date -u -r "$path" +%Y%m%d)-$(stat -c %i "$path")
+                case $path in *.gz | *.xz | *.bz2 | *.zst | *.lz4 | *.zip) name+=.${path##*.} ;; esac
+                "${@:2}" "$path" "$name" || return
+            done
+        }
+        is_kept() { [ "$1" -ef "$2" ]; }
+        keep() { is_kept "$1" "$2" || { as_kho ln -T "$1" "$2" && sync $data; }; }
 
         # look HOST FILE...: prints a line for each fact.
         look() {
@@ -57,6 +72,9 @@ enum MachineScript {
                 [ ! -f "$path" ] || echo "secret $path $(sha256sum <"$path")"
             done
             [ ! -f $key ] || echo "keys $(kho node backup-key $key --show -o json 2>/dev/null | hex)"
+            for path in "$data".[0-9]*; do
+                if audits "$path" is_kept; then echo "aside $path"; else echo "unkept $path"; fi
+            done
             echo "time $(date +%s%3N)"
         }
 
@@ -158,7 +176,10 @@ enum MachineScript {
 
         # start [FOLDER]: FOLDER is that of a query node's disclosure log.
         start() {
+            local old
             [ -e $data/identity ] || kho node new $config >&2
+            # The next look tells of a failure, which must not keep the node from serving.
+            for old in "$data".[0-9]*; do audits "$old" keep || true; done
             if [ -n "${1:-}" ] && [ -z "$(ls -A "$1" 2>/dev/null)" ]; then
                 (put_back) || echo incomplete
                 [ -z "$(ls -A "$1" 2>/dev/null)" ] || echo returned

@@ -162,8 +162,12 @@ struct Preflight {
             return faults.append("to check the store, install rclone on this machine")
         }
         guard file.store.isBucket else { return faults.append("\(file.store.target) is not mounted on \(names)") }
-        faults.append(
-            "the store cannot be read from \(names): check archive in the file, and \(secrets.credentialsPath)")
+        let path = secrets.credentialsPath
+        if FileAccess.exists(path) {
+            faults.append("the store cannot be read from \(names): check archive in the file, and the key in \(path)")
+        } else {
+            faults.append("the store cannot be read from \(names): check archive in the file, and type the key again")
+        }
         faults += first.program.lastErrors.suffix(2)
     }
 }

@@ -45,11 +45,11 @@ final class Session {
         let absent = try Self.absent(by: connections, in: file, purpose)
         try secrets.renewIfExpired()
         let found = try await Inspection(of: file, secrets, by: connections, patience: Self.electionSeconds)
-        if purpose == .deploy { try Self.checkCluster(found, without: absent, by: connections) }
+        if purpose == .deploy { try Self.checkCluster(found, without: absent, by: connections, in: file) }
         if !absent.isEmpty {
             StandardStreams.warn(
                 "these machines do not answer, and stay as they are: \(absent.joined(separator: ", "))")
-            for line in Self.silence(of: connections).details { StandardStreams.tell("  \(line)") }
+            for line in Self.silence(of: connections, in: file).details { StandardStreams.tell("  \(line)") }
         }
         try secrets.readCredentials()
         preflight = try Preflight(
@@ -71,23 +71,28 @@ final class Session {
         let needed = connections.silent.map(\.node).filter { node in
             node.site == file.active || purpose == .deploy && connections.nodes.contains { $0.site == node.site }
         }
-        guard needed.isEmpty else { throw silence(of: connections) }
+        guard needed.isEmpty else { throw silence(of: connections, in: file) }
         return connections.silent.map(\.node.name)
     }
 
-    private static func silence(of connections: Connections) -> CommandError {
-        .unreachable(
+    private static func silence(of connections: Connections, in file: ClusterFile) -> CommandError {
+        let site: String = connections.nodes.first(where: { $0.site != file.active })?.site ?? "SITE"
+        return .unreachable(
             "ssh does not reach these machines, and nothing was changed",
             details: connections.silent.map { "\($0.node.name)  \($0.node.host)  \($0.reasons.last ?? "no answer")" },
-            remedy: "correct the address, or replace a lost machine in the file; for a lost site, kho restore --site")
+            remedy: """
+                correct the address, or replace a lost machine in the file; for a lost site, \
+                kho restore --site \(site)
+                """)
     }
 
-    private static func checkCluster(_ found: Inspection, without absent: [String], by connections: Connections) throws
-    {
+    private static func checkCluster(
+        _ found: Inspection, without absent: [String], by connections: Connections, in file: ClusterFile
+    ) throws {
         let lacksVoter = found.cluster?.members.contains { $0.isVoter && absent.contains($0.name) } ?? true
         // The silent site may have replaced a cluster whose nodes were stopped.
         let isStopped = found.cluster?.hasLeader != true && found.own.contains { !$0.runs }
-        if lacksVoter || isStopped, !absent.isEmpty { throw silence(of: connections) }
+        if lacksVoter || isStopped, !absent.isEmpty { throw silence(of: connections, in: file) }
         guard found.cluster == nil, found.machines.contains(where: { $0.cluster != nil }) else { return }
         throw CommandError(
             8005, "the machines have only the data of a cluster that was replaced",
@@ -150,17 +155,21 @@ final class Session {
             if case .install = step { showReleases(of: machines) }
             if case .configure = step { machines.forEach(showDifferences) }
         }
-        // An old copy of the file would ask for the same.
-        let sites = found.status?.voters.compactMap { file[$0.name]?.site } ?? []
-        if found.cluster?.hasLeader == true, let site = sites.first, !sites.contains(file.active) {
-            StandardStreams.warn(
-                "the cluster serves from site \(site), and this file makes \(file.active) the active one")
-        }
+        warnOfOtherSite()
         if let obstacle = plan.obstacle { StandardStreams.warn(obstacle.error([]).message) }
         if consent.isDryRun { throw CommandError.checkFailed("the machines differ from \(file.path)") }
         for name in plan.leaving where !consent.removals.contains(name) { try confirmRemoval(of: name) }
         guard !consent.yes else { return }
         try Confirmation.ask("take these steps", act: "this plan", remedy: "--yes", refusal: "nothing was changed")
+    }
+
+    /// Says which site serves, if that is not the active one: the file may be an old copy.
+    func warnOfOtherSite() {
+        let sites = found.status?.voters.compactMap { file[$0.name]?.site } ?? []
+        if found.cluster?.hasLeader == true, let site = sites.first, !sites.contains(file.active) {
+            StandardStreams.warn(
+                "the cluster serves from site \(site), and this file makes \(file.active) the active one")
+        }
     }
 
     private func showReleases(of machines: [Machine]) {

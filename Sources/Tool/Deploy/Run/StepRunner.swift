@@ -91,8 +91,6 @@ struct StepRunner {
             StandardStreams.warn("\(machine.name) may lack disclosure logs that the archive has")
             for line in program.lastErrors.suffix(4) { StandardStreams.tell("  \(line)") }
         }
-        guard case .setAside = step else { return }
-        StandardStreams.note("no erasure reaches /var/lib/kho/data.*: keep their audit files, then delete them")
     }
 
     /// Stops the machine of a removed member, if the file no longer has it and it still has that member's data.

@@ -118,7 +118,7 @@ extension NodeCommand {
             NewClusterOptions.adviseBackup(configuration)
             let others: String = found.membership.members.map(\.name).filter { $0 != configuration.name }
                 .joined(separator: ", ")
-            guard !others.isEmpty else { return }
+            guard NewClusterOptions.advisesNextSteps, !others.isEmpty else { return }
             StandardStreams.note("keep the audit files of \(others): no other node has the acts that they answered")
         }
 

@@ -197,6 +197,7 @@ struct ReachedArchives {
 
     /// Names the command that returns the old query nodes' disclosure logs, if a folder has some.
     func adviseLogs() {
+        guard NewClusterOptions.advisesNextSteps else { return }
         guard let key, let folder = inventories.map(\.folder).first(where: { FileAccess.exists($0 + "/logs") }) else {
             return
         }

@@ -75,9 +75,12 @@ struct NewClusterOptions: ParsableArguments {
         }
     }
 
+    /// False under `kho restore`, which takes the next steps itself.
+    static var advisesNextSteps: Bool { Environment.value("KHO_IN_DEPLOY") == nil }
+
     /// A new cluster's pieces do not begin with its first entry, so they need a backup.
     static func adviseBackup(_ configuration: NodeConfiguration) {
-        guard configuration.archive != nil else { return }
+        guard advisesNextSteps, configuration.archive != nil else { return }
         StandardStreams.warn("the archive cannot restore the new cluster's writes before its first backup")
         StandardStreams.note("as soon as khod runs: systemctl start kho-backup (kho start takes the backup itself)")
     }
