@@ -11,6 +11,7 @@ for package in kho khod; do
     rm -r "$scratch/unpacked"
 done
 nodes=(n1 n2 n3 q1)
+# shellcheck source=../by-hand.sh
 source "$here/by-hand.sh"
 make_certificates
 install -d -m 0700 secrets
