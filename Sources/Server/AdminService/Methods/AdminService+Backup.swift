@@ -25,7 +25,12 @@ extension AdminService {
             throw Failure(.refused, "this node cannot make backups: its configuration names no encryption key ([backup] key); `kho node backup-key` creates one")
         }
         if let damage = stack.replica.damage { throw Failure(.unavailable, "this node's state is damaged and is being rebuilt: \(damage)") }
-        guard stack.store.applied.policyIndex > LogIndex(0) else { throw Failure(.refused, "the cluster has not been formed yet: there is nothing to back up") }
+        guard stack.store.applied.policyIndex > LogIndex(0) else {
+            guard hasAllWrites else {
+                throw Failure(.unavailable, "this node has no data to back up until it hears from a leader")
+            }
+            throw Failure(.refused, "the cluster has not been formed yet: there is nothing to back up")
+        }
         let key: BackupKey
         do throws(KeyFileError) { key = try BackupKey(path: path) } catch { throw Failure(.refused, "\(error)") }
         let (identity, cluster) = (runtime.identity, stack.place.cluster)
@@ -55,7 +60,7 @@ extension AdminService {
     }
 
     /// Waits until the state has every acknowledged write; false if no leader confirms that. A restarted node is back
-    /// at its checkpoint, so the wait outlasts an election, unless the backup is stale anyway.
+    /// at its checkpoint, which may be empty, so the wait outlasts an election, unless the backup is stale anyway.
     private func catchesUp(_ stack: any AdministeredStack) async -> Bool {
         let end: MonotonicTime = MonotonicTime.now().adding(milliseconds: 3_000)
         var patience: Duration = .milliseconds(500)
@@ -63,7 +68,8 @@ extension AdminService {
             let moment: Int64? = BackupLedger.moment(
                 logTime: stack.store.applied.time.milliseconds, staleness: stack.replica.stalenessMilliseconds,
                 now: WallClock.now())
-            guard moment != nil, !stack.replica.isDamaged else { return false }
+            let isEmpty = stack.store.applied.policyIndex == LogIndex(0)
+            guard moment != nil || isEmpty, !stack.replica.isDamaged else { return false }
             do { try await Task.sleep(for: .milliseconds(50)) } catch { return false }
             let now: MonotonicTime = .now()
             guard now < end else { return false }
