@@ -120,7 +120,7 @@ package final class FenceKeeper: Sendable {
         state.withLock { $0.tasks = [follower, ticker] }
     }
 
-    /// Returns when the client port is no longer touched.
+    /// Returns when the client port is no longer touched, and the fences that were shown are saved.
     package func stop() async {
         let tasks = state.withLock { state in
             state.tell = nil
@@ -129,6 +129,9 @@ package final class FenceKeeper: Sendable {
         }
         for task in tasks { task.cancel() }
         for task in tasks { await task.value }
+        _ = await withCheckedContinuation { continuation in
+            queue.async { [self] in continuation.resume(returning: save()) }
+        }
     }
 
     private func follow(_ query: QueryServer?, isClosed wasClosed: Bool) async {

@@ -52,10 +52,17 @@ package struct Fencing {
         return false
     }
 
+    /// While nodes of it answer, the question outlasts an election.
     private func hasLeader(_ predecessor: FenceStatus.Predecessor) async -> Bool {
         let addresses = predecessor.admin.compactMap { Endpoint($0) }
-        let answers = await administration.limited(to: administration.surveyLimit).askAll(addresses, .nodePosition)
-        return answers.compactMap { try? $0.get() }.contains { $0.clusterID == predecessor.clusterID && $0.hasLeader }
+        let end = MonotonicTime.now().adding(milliseconds: 5_000)
+        while true {
+            let answers = await administration.limited(to: administration.surveyLimit).askAll(addresses, .nodePosition)
+            let nodes = answers.compactMap { try? $0.get() }.filter { $0.clusterID == predecessor.clusterID }
+            if nodes.contains(where: \.hasLeader) { return true }
+            guard !nodes.isEmpty, MonotonicTime.now() < end else { return false }
+            try? await Task.sleep(for: .milliseconds(200))
+        }
     }
 
     /// Has the members of `status` show a fence to the nodes of `cluster`. Returns the names of the voters that have
