@@ -3,6 +3,7 @@ import Glibc
 import Harness
 import JSON
 import Records
+import TestSupport
 import Testing
 
 /// `kho disclosure` on a cluster of its own, whose every read is known.
@@ -26,6 +27,7 @@ extension ProcessTests {
         """
 
     @Test func disclosuresAreFoundCountedAndVerifiedAfterAFailoverAndARestoration() async throws {
+        try await awayFromMidnight()
         let folder = try TemporaryFolder(prefix: "kho-disclosures")
         let cluster = LocalCluster(name: "shown", folder: folder.path, programs: try World.programs)
         defer {

@@ -1,11 +1,13 @@
 import Core
 import Harness
 import Records
+import TestSupport
 import Testing
 
 /// A node's disclosure log, from the upgrade that begins it.
 extension ProcessTests {
     @Test func theDisclosureLogBeginsWithTheUpgradeAndOutlivesKillsAndChangedFiles() async throws {
+        try await awayFromMidnight()
         let small = try SmallCluster(
             configuration: "[storage]\nsegment_size = \"16MiB\"\nlow_space = \"1MiB\"\n", hasMetrics: true)
         defer { small.end() }

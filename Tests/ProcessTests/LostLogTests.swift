@@ -2,12 +2,14 @@ import Core
 import Harness
 import JSON
 import Records
+import TestSupport
 import Testing
 
 /// Answers about the past after lost disks, lost files and restorations.
 extension ProcessTests {
     /// A formed cluster with one record, which nobody has read.
     private func register(knownLevel: String = "4") async throws -> SmallCluster {
+        try await awayFromMidnight()
         let small = try SmallCluster(configuration: "[storage]\nsegment_size = \"16MiB\"\nlow_space = \"1MiB\"\n")
         do {
             let (key, file) = (small.folder + "/backup.key", try small.storage.configuration)

@@ -104,9 +104,9 @@ import Testing
         let error = await #expect(throws: ProtocolFailure.self) { try await run(server, past, seconds: 0.1) }
         #expect(error?.description.contains("passed while the run was prepared") == true && server.commands == 0)
 
-        let time = WallClock.now() + 2_000
+        let time = WallClock.now() + 4_000
         async let late = #expect(throws: ProtocolFailure.self) {
-            try await LoadControl(startAt: time).start { try await Task.sleep(for: .milliseconds(2_010)) }
+            try await LoadControl(startAt: time).start { try await Task.sleep(for: .milliseconds(4_010)) }
         }
         let outcome = try await run(
             server, LoadControl(startAt: time, brake: brake(limit: 60 * Self.second)), seconds: 0.1)

@@ -195,7 +195,7 @@ import Testing
     @Conductor private func measure(_ site: Site) async throws {
         let out = site.scratch.path + "/result"
         try site.bench(
-            "run", "--workload", "ycsb-a", "--shape", "2x2", "--seconds", "1.5", "--warm-up", "0", "--out", out,
+            "run", "--workload", "ycsb-a", "--shape", "open-100", "--seconds", "1.5", "--warm-up", "0", "--out", out,
             "--metrics", "http://127.0.0.1:\(site.metricsPort)/metrics")
         let result = try JSONDecoder().decode(RunResult.self, from: Data(Files.bytes(out + "/summary.json")))
         #expect(result.target.version == Version.current && result.workload.records == 1_001)

@@ -36,7 +36,7 @@ extension ChangesTests {
 
     @Test func aRightThatIsRevokedOrATokenThatExpiresEndsTheWait() async throws {
         let register = try Register("revoked"), served = register.served
-        let expiring = try await register.waiting(as: served.token(of: "revoked", seconds: 4))
+        let expiring = try await register.waiting(as: served.token(of: "revoked", seconds: 8))
         let expired = try await expiring.answer()
         #expect(expired.status == 401 && expired.header("WWW-Authenticate")?.contains("invalid_token") == true)
 

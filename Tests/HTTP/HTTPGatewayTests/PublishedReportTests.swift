@@ -16,7 +16,10 @@ import Testing
 @Suite(.serialized, ServedCluster.Scope()) struct PublishedReportTests {
     private let served: ServedCluster
 
-    init() throws { served = try #require(ServedCluster.current) }
+    init() async throws {
+        served = try #require(ServedCluster.current)
+        try await awayFromMidnight()
+    }
 
     private func json(_ arguments: String..., as identity: String = "admin", status: Int32 = 0) throws -> Document {
         let result = try served.cluster.run(arguments + ["-o", "json"], as: identity)

@@ -12,6 +12,8 @@ import Wire
 
 /// `recordsADay`.
 @Suite(.serialized) struct DailyLimitTests {
+    init() async throws { try await awayFromMidnight(seconds: 30) }
+
     private let reached = WireError.limitReached.number
 
     private func limit(_ agreement: String, to records: Int64, in world: World) async throws {
@@ -166,8 +168,6 @@ import Wire
     }
 
     @Test func drawnFromAllNodesAtOnceAndOverARestartEachNodeShowsAtMostTheLimit() async throws {
-        // Far enough from midnight for all of the test.
-        while LocalDay(at: WallClock.now()).end - WallClock.now() < 30_000 { try await Task.sleep(for: .seconds(1)) }
         let world = try await World.logged()
         try await limit("near-own", to: 50, in: world)
         #expect(try await drain(world, port: world.port) == 50)

@@ -19,3 +19,10 @@ package func until(
         try await Task.sleep(nanoseconds: 3_000_000)
     }
 }
+
+/// Waits until the day in Vietnam has so many seconds left, for a test whose figures are of one day.
+package func awayFromMidnight(seconds: Int64 = 90) async throws {
+    while LocalDay(at: WallClock.now()).end - WallClock.now() < seconds * 1_000 {
+        try await Task.sleep(for: .seconds(1))
+    }
+}
