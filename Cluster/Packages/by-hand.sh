@@ -1,5 +1,5 @@
-# Sets up nodes as docs/operating/install.md says: for `test`, and for the cluster that `test-deploy` adopts.
-# shellcheck shell=bash disable=SC2154 # they set $address, $here, $kho, $machines, $nodes and $scratch
+# Sets up nodes as docs/operating/install.md says: for the clusters of the last release.
+# shellcheck shell=bash disable=SC2154 # `test` and its parts set $address, $here, $kho, $machines, $nodes and $scratch
 
 "$here/examples" "$scratch/examples"
 

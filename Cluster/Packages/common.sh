@@ -1,5 +1,5 @@
-# What `test` and `test-deploy` share, which source this: a Debian for the machines, and the checking of commands.
-# shellcheck shell=bash disable=SC2154 # they set $scratch after they have sourced this
+# Sourced by `test`: a Debian for the machines, and the checking of commands.
+# shellcheck shell=bash disable=SC2154 # `test` sets $scratch after it has sourced this
 
 die() {
     printf '\nCluster/Packages/%s: %s\n' "${0##*/}" "$1" >&2

@@ -1,5 +1,5 @@
-# A part of `test` and `test-deploy`: starts an S3 store with the bucket kho-archive, under the policy that kho prints.
-# shellcheck shell=bash disable=SC2034,SC2154 # they set $kho, $scratch and $weed, and read $store
+# Sourced by `test`: starts an S3 store with the bucket kho-archive, under the policy that kho prints.
+# shellcheck shell=bash disable=SC2034,SC2154 # `test` sets $kho, $scratch and $weed, and its parts read $store
 
 say "an S3 store"
 secret=$(openssl rand -hex 16)

@@ -34,7 +34,7 @@ struct LongCommand {
         .read("Cluster/Packages/build", since: release),
         .read("Cluster/Packages/test", since: "installs a Debian, which takes minutes"),
         .read(
-            "Cluster/Packages/test ../last-release/.build-release/release",
+            "Cluster/Packages/test --old ../last-release/.build-release/release adopt upgrade",
             since: "needs the programs of another checkout"),
         .read("Tests/run", since: "it runs this test"),
         .read("Tests/run --all", since: "it runs this test"),

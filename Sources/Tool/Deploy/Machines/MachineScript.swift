@@ -134,7 +134,7 @@ enum MachineScript {
                 "$config") as_kho khod --check --config "$path.new" >&2 ;;
                 */kho-http.toml)
                     install -d -o kho-http -g kho-http -m 700 /var/lib/kho-http
-                    runuser -u kho-http -- kho-http --check --config "$path.new" >&2
+                    runuser -u kho-http -- env LIBDISPATCH_LOG=NO kho-http --check --config "$path.new" >&2
                     ;;
                 esac
                 [[ $path == *.crt || $path == *.key || ! -e $path ]] || cp -p "$path" "$path.$stamp"

@@ -1,5 +1,5 @@
-# What the parts of `test-deploy` share. They run in the administrator's folder.
-# shellcheck shell=bash disable=SC2154 # `test-deploy` sets $base, $example and $scratch, and store.sh $secret
+# What the parts of `test` share. They run in the administrator's folder.
+# shellcheck shell=bash disable=SC2154 # `test` sets $base, $example and $scratch, and store.sh $secret
 
 six=(n1 n2 n3 q1 n4 q2)
 
@@ -23,6 +23,12 @@ write_file() {
     sed -i -E 's#^packages = .*#packages = "./packages"#; s#s3://s3.dr.example#s3+http://127.0.2.1:8333#
         s/^# (ssh_user|storage.encryption)/\1/' cluster.toml
     for name; do sed -i "/^[a-z]*\.$name = /d" cluster.toml; done
+}
+
+# small STORAGE QUERY: a file of one site with these two machines.
+small() {
+    write_file n2 n3 n4 q2
+    sed -i "s/\"${address[n1]}\"/\"${address[$1]}\"/; s/\"${address[q1]}\"/\"${address[$2]}\"/" cluster.toml
 }
 
 # write_credentials SECRET
@@ -105,6 +111,17 @@ deploy_six() {
     shown kho deploy --yes
     fill
 }
+
+# install_on NAME PACKAGE…
+install_on() {
+    local name=$1
+    shift
+    cp "$@" "$machines/$name/root/"
+    expect on "$name" apt-get install -q -y --no-install-recommends "${@/#*\//\/root/}"
+}
+
+records() { as owner count ho-kinh-doanh -o json | jq .records; }
+has_sent_all() { ! on "$1" find /var/backups/kho/outbox -type f | grep .; }
 
 # Writes records until `check_load`, and notes the key of each write that is acknowledged.
 start_load() {

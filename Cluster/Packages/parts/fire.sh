@@ -1,5 +1,5 @@
-# A part of `test-deploy`: the main site burns, the second serves from the archive, and the cluster moves back.
-# shellcheck shell=bash disable=SC2034,SC2154 # `test-deploy` and deploy-steps.sh set and read the variables
+# A part of `test`: the main site burns, the second serves from the archive, and the cluster moves back.
+# shellcheck shell=bash disable=SC2034,SC2154 # `test` and steps.sh set and read the variables
 
 deploy_six
 expect kho agreement approve tt-2026-015
@@ -39,9 +39,8 @@ power_on n1 n2 n3 q1
 for name in n1 n2 n3 q1; do until_done is_fenced $name; done
 ! query=${address[q1]} as owner get ho-kinh-doanh 2400000001 >"$scratch/last" 2>&1 || failed "the old q1 serves"
 # Its disclosure log is lost later, when the store has it.
-has_sent_all() { ! on q1 find /var/backups/kho/outbox -type f | grep .; }
 expect on q1 systemctl stop khod
-until_done has_sent_all
+until_done has_sent_all q1
 expect on q1 rm -r /var/lib/kho/disclosures
 
 say "the cluster moves back under load"
@@ -53,7 +52,8 @@ said "q1 has its disclosure log back"
 check_load
 has_roles n1:voter n2:voter n3:voter n4:learner q1:query q2:query
 expect on n1 sh -c 'ls /var/lib/kho/data.*/identity'
-expect on n1 sh -c 'ls /var/lib/kho/data/audit.jsonl-*'
+expect kho audit -o csv
+said tt-2026-014
 leaves_alone 0 "on n1: delete it when the cluster is healthy" kho deploy
 query=${address[q1]} holds
 is_deployed

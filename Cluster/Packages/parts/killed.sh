@@ -1,5 +1,5 @@
-# A part of `test-deploy`: a run that is killed at each of its steps is completed by the next.
-# shellcheck shell=bash disable=SC2034,SC2154 # `test-deploy` and deploy-steps.sh set and read the variables
+# A part of `test`: a run that is killed at each of its steps is completed by the next.
+# shellcheck shell=bash disable=SC2034,SC2154 # `test` and steps.sh set and read the variables
 
 steps() { sed -nE 's|^\[[0-9]+/[0-9]+\] ||p' "$scratch/run"; }
 

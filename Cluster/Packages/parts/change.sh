@@ -1,5 +1,5 @@
-# A part of `test-deploy`: under load a dead voter is replaced, a query node is added, and certificates are renewed.
-# shellcheck shell=bash disable=SC2034,SC2154 # `test-deploy` and deploy-steps.sh set and read the variables
+# A part of `test`: under load a dead voter is replaced, a query node is added, and certificates are renewed.
+# shellcheck shell=bash disable=SC2034,SC2154 # `test` and steps.sh set and read the variables
 
 deploy_six
 start_load

@@ -1,12 +1,7 @@
-# A part of `test-deploy`: mistakes get a clear error, and change nothing.
-# shellcheck shell=bash disable=SC2034,SC2154 # `test-deploy` and deploy-steps.sh set and read the variables
+# A part of `test`: mistakes get a clear error, and change nothing.
+# shellcheck shell=bash disable=SC2034,SC2154 # `test` and steps.sh set and read the variables
 
 power_on n1 q1 n2 q2
-# small STORAGE QUERY: a file of one site with these two machines.
-small() {
-    write_file n2 n3 n4 q2
-    sed -i "s/\"${address[n1]}\"/\"${address[$1]}\"/; s/\"${address[q1]}\"/\"${address[$2]}\"/" cluster.toml
-}
 write_credentials "$secret"
 
 say "a wrong address"

@@ -1,15 +1,19 @@
-# The last part of `test`, which sources it: a cluster of the last release, installed by hand as its manual says, goes to
-# the packages and back while clients write and read. Neither way may lose anything, nor fail a command.
-# shellcheck shell=bash
-: "${scratch:?}" "${old:?}" "${kho:?}" "${nodes[*]:?}"
+# A part of `test`: a cluster of the last release that was installed without packages goes to the packages and back
+# while clients write and read. Neither way may lose anything, nor fail a command.
+# shellcheck shell=bash disable=SC2034,SC2154 # `test` and steps.sh set and read the variables
 
 say "a cluster of the last release"
-machines=$scratch/older
-certificates "$scratch/old"
-chroot "$scratch/plain" adduser --quiet --system --group --home /var/lib/kho --no-create-home kho
-install "$old/kho" "$old/khod" "$scratch/plain/usr/local/bin"
+nodes=(n1 n2 n3 q1 q2) old=${old:-$shared/workstation/usr/lib/kho}
+[ -e "$old/khod" ] || dpkg-deb -x packages/khod_*.deb "$shared/workstation"
+# shellcheck source=../by-hand.sh
+source "$here/by-hand.sh"
+make_certificates
+ln -s certificates secrets
+export KHO_ADMIN_ENDPOINTS=${address[n1]},${address[n2]},${address[n3]} KHO_ENDPOINTS=$query
+export KHO_CA=secrets/ca.crt KHO_CERT=secrets/admin.crt KHO_KEY=secrets/admin.key
+owner() { KHO_CERT=secrets/owner.crt KHO_KEY=secrets/owner.key "$@"; }
 # As root: release 0.1.0 closes every connection when it runs as another user.
-cat >"$scratch/plain/etc/systemd/system/khod@.service" <<'UNIT'
+cat >khod@.service <<'UNIT'
 [Service]
 ExecStart=/usr/local/bin/khod --config /etc/kho/%i.toml
 WorkingDirectory=/var/lib/kho
@@ -17,15 +21,20 @@ Restart=on-failure
 RestartPreventExitStatus=64 78
 LimitNICE=+0
 UNIT
-mkdir "$scratch/plain/etc/kho"
+power_on "${nodes[@]}"
 for name in "${nodes[@]}"; do
-    machine "$name" "$scratch/plain"
+    expect on "$name" apt-get install -q -y --no-install-recommends liblmdb0 libexpat1
+    expect on "$name" adduser --system --group --home /var/lib/kho --no-create-home kho
+    install "$old/kho" "$old/khod" "$machines/$name/usr/local/bin"
+    cp khod@.service "$machines/$name/etc/systemd/system"
+    mkdir "$machines/$name/etc/kho"
     configure "$name" "etc/kho/$name.toml" kho
     # Its relative paths began where it was started.
     sed -i -E 's#"([a-z0-9]+\.(crt|key))"#"/etc/kho/\1"#' "$machines/$name/etc/kho/$name.toml"
     expect on "$name" systemctl start "khod@$name"
 done
-form "$old/kho"
+until_done "$old/kho" init --query "$query"
+fill
 
 # load NAME COMMAND…: repeats a client's command with a number behind it, until one fails or the file `stop` is there.
 load() {
@@ -64,7 +73,7 @@ change() {
 say "the packages are installed beside it"
 before=$(processes "${nodes[@]}")
 for name in "${nodes[@]}"; do
-    install_on "$name" "$scratch/kho.deb" "$scratch/khod.deb"
+    install_on "$name" packages/{kho,khod}_*.deb
     cp "$machines/$name/etc/kho/$name.toml" "$machines/$name/etc/kho/khod.toml"
 done
 [ "$(processes "${nodes[@]}")" = "$before" ] || failed "a node restarted"

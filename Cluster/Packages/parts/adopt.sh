@@ -1,5 +1,5 @@
-# A part of `test-deploy`: a cluster of the last release, made by its manual, is adopted and upgraded under load.
-# shellcheck shell=bash disable=SC2034,SC2154 # `test-deploy` and deploy-steps.sh set and read the variables
+# A part of `test`: a cluster of the last release, made by its manual, is adopted and upgraded under load.
+# shellcheck shell=bash disable=SC2034,SC2154 # `test` and steps.sh set and read the variables
 
 say "a cluster that is made by hand"
 mkdir "$scratch/older"

@@ -1,5 +1,5 @@
-# A part of `test-deploy`: a failover from the standby, an undo, and going back in time.
-# shellcheck shell=bash disable=SC2034,SC2154 # `test-deploy` and deploy-steps.sh set and read the variables
+# A part of `test`: a failover from the standby, an undo, and going back in time.
+# shellcheck shell=bash disable=SC2034,SC2154 # `test` and steps.sh set and read the variables
 
 deploy_six
 expect as owner put ho-kinh-doanh 2400009999 name="Before the fire" commune=viet-yen

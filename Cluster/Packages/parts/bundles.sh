@@ -1,5 +1,5 @@
-# A part of `test-deploy`: an office without ssh applies the bundles by itself.
-# shellcheck shell=bash disable=SC2034,SC2154 # `test-deploy` and deploy-steps.sh set and read the variables
+# A part of `test`: an office without ssh applies the bundles by itself.
+# shellcheck shell=bash disable=SC2034,SC2154 # `test` and steps.sh set and read the variables
 
 power_on n1 q1
 write_file n2 n3 n4 q2

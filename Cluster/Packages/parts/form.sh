@@ -1,5 +1,5 @@
-# A part of `test-deploy`: six empty machines serve, archive and pass health; a second run changes nothing.
-# shellcheck shell=bash disable=SC2034,SC2154 # `test-deploy` and deploy-steps.sh set and read the variables
+# A part of `test`: six empty machines serve, archive and pass health; a second run changes nothing.
+# shellcheck shell=bash disable=SC2034,SC2154 # `test` and steps.sh set and read the variables
 
 power_on "${six[@]}"
 write_file
