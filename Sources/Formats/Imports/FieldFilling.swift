@@ -24,6 +24,8 @@ package final class FieldFilling: RecordSource {
     private let person: FieldID?
     private let targets: [[UInt8]: Target]
 
+    package var file: FileRecords? { rows.file }
+
     init(_ rows: any RecordSource, dataset: DatasetID, person: FieldID? = nil, targets: [[UInt8]: Target]) {
         self.person = person
         self.rows = rows

@@ -7,9 +7,17 @@ import Tabular
 package protocol RecordSource: AnyObject {
     /// The next line; nil at the end.
     func next() throws(FileRefusal) -> (line: Int, outcome: RecordMapping.Outcome)?
+    /// The file that the lines come from, if they come from one.
+    var file: FileRecords? { get }
 }
 
-extension FileRecords: RecordSource {}
+extension RecordSource {
+    package var file: FileRecords? { nil }
+}
+
+extension FileRecords: RecordSource {
+    package var file: FileRecords? { self }
+}
 
 /// Imports a file: makes batches of its records, keeps several under way, and settles them in the order of the file. Owned by one task.
 package final class Importer {
@@ -80,6 +88,7 @@ package final class Importer {
     ///   in the batch that completes an import without rejects.
     package func run(mirror: MirrorPlan? = nil) async throws(ImportFailure) -> ImportSummary {
         let begun = MonotonicTime.now()
+        try await keepStoredKeys()
         repeat {
             await send({ failure != nil || isAtEnd || isFull ? nil : nextBatch() }, take)
             await release()
@@ -95,6 +104,15 @@ package final class Importer {
         return ImportSummary(
             progress: progress, milliseconds: MonotonicTime.now().milliseconds(since: begun), writtenNow: writtenNow,
             rejects: rejects, sample: sample, duplicates: duplicates, removed: removed)
+    }
+
+    /// A key that is stored with its line break stays as it is, or its record would get a twin with a space.
+    private func keepStoredKeys() async throws(ImportFailure) {
+        guard let file = rows.file, !file.wrappedKeys.isEmpty, dataset.knowsItsRecords else { return }
+        let operations = RecordOperations(client: sender.client, dataset: dataset, options)
+        do throws(KhoError) { file.keep(Array(try await operations.existing(among: file.wrappedKeys))) } catch {
+            throw .client(error)
+        }
     }
 
     // MARK: Sending

@@ -25,10 +25,14 @@ package struct MirrorPlan: Sendable {
     /// Scans the key of each record that the caller sees, and keeps those that the file lacks.
     ///
     /// - Parameter keys: of the file.
-    package init(of dataset: DatasetDescription, keeping keys: KeyHashes, by client: KhoClient, timeout: Duration)
+    package init(
+        of dataset: DatasetDescription, keeping keys: KeyHashes, by client: KhoClient, timeout: Duration,
+        context: RequestContext = RequestContext()
+    )
         async throws(KhoError)
     {
-        for try await record in client.scan(dataset.id, Selection(), ReadOptions(fields: [], deadline: timeout)) {
+        let options = ReadOptions(fields: [], context: context, deadline: timeout)
+        for try await record in client.scan(dataset.id, Selection(), options) {
             records += 1
             guard !keys.contains(record.key) else { continue }
             // A caller that sees only part of a record may also see only some of the records.

@@ -49,7 +49,7 @@ struct RecordOperations: Sendable {
     }
 
     /// The keys whose records exist and are visible to the caller.
-    private func existing(among keys: [[UInt8]]) async throws(KhoError) -> Set<[UInt8]> {
+    func existing(among keys: [[UInt8]]) async throws(KhoError) -> Set<[UInt8]> {
         if dataset.actions.isDisjoint(with: [.get, .scan]), let pause = dataset.pause(of: [.get, .scan]) {
             throw .node(pause)
         }

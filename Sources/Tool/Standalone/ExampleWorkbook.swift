@@ -21,7 +21,7 @@ enum ExampleWorkbook {
     private static let rows: [(key: String, values: [Value])] = [
         ("0001", row("Nhà thuốc Hoa Sen", "07210", "Người Mẫu A", "2024-03-15", 3)),
         ("0002", row("Nhà thuốc An Khang", "07210", "Người Mẫu B", "2025-01-20", 5)),
-        ("0003", row("Quầy thuốc Sông Thương", "07777", "Người Mẫu C", "2025-11-28", 1)),
+        ("0017", row("Quầy thuốc Sông Thương", "07777", "Người Mẫu C", "2025-11-28", 1)),
     ]
 
     private static func row(_ name: String, _ commune: String, _ who: String, _ day: String, _ staff: Int64) -> [Value]

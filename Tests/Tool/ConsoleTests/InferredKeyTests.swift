@@ -75,7 +75,7 @@ import Testing
 
     @Test(arguments: [
         ("3 1 5 2 4", true), ("1 2 4 5 6", true), ("101 102 103 104", true), ("1 2 3 9", false),
-        ("2021 2022 2023 2024", false), ("011 012 013 014", false), ("0001 0002 0003", false),
+        ("2021 2022 2023 2024", false), ("013 011 012 015", true), ("0001 0002 0003", true),
         ("2400000001 2400000002 2400000003 2400000004", false),
     ])
     func aCountIsKnownByItsValues(_ cells: String, _ counts: Bool) throws {

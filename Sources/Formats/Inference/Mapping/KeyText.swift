@@ -71,6 +71,7 @@ package struct KeyText: Sendable {
             throw Failure(rule: .notUTF8, message: "the key is not UTF-8")
         }
         if !reading.isExact, Self.hasBreak(text) {
+            if reading.storedKeys.contains(Self.typed(string)) { return Self.typed(string) }
             string = Self.oneLine(text)
             guard !string.isEmpty else { throw .missing }
         }

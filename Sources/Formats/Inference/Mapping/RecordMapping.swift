@@ -53,6 +53,8 @@ package struct RecordMapping: Sendable {
         required = requiresAll ? names.schema.fields.filter(\.required) : []
     }
 
+    mutating func keep(_ keys: [[UInt8]]) { reading.storedKeys.formUnion(keys) }
+
     /// Adds columns that the file named only now, as objects of JSON may.
     package mutating func add(columns: ArraySlice<Reading.Column>) {
         reading.columns += columns

@@ -3,7 +3,7 @@ import Tabular
 /// Tells whether cells count their rows: 1, 2, 3 and so on, or 0, 1, 2. A point may follow each number.
 struct RowCounter {
     private(set) var isCounting: Bool = true
-    /// Whether all cells are small whole numbers, and none is padded with zeros.
+    /// Whether all cells are small whole numbers.
     private var isPlain: Bool = true
     private var count: Int = 0
     private var least: Int = Int.max
@@ -24,8 +24,7 @@ struct RowCounter {
         _ = cursor.take(UInt8(ascii: "."))
         let isNext: Bool = number == most + 1 || count == 0 && number == 0
         isCounting = isCounting && !text.isEmpty && cursor.isAtEnd && isNext
-        let isPadded: Bool = digits > 1 && text[0] == UInt8(ascii: "0")
-        isPlain = isPlain && cursor.isAtEnd && digits > 0 && digits < 10 && !isPadded
+        isPlain = isPlain && cursor.isAtEnd && digits > 0 && digits < 10
         count += 1
         least = min(least, number)
         most = max(most, number)

@@ -31,9 +31,6 @@ extension TableProfile {
     /// Whether the column may only count the records, whatever its title and their order.
     func countsRows(_ index: Int) -> Bool {
         if columns[index].nearlyCountsRows { return true }
-        // 0001, 0002 and so on are codes that were issued in turn.
-        let numbers = columns[index].numbers
-        if numbers.digitCells == columns[index].values, numbers.digitsMin >= 4 { return false }
         return columns[index].values > 0 && (columns[index].countsRows || index == 0 && firstCells.isCounting)
     }
 

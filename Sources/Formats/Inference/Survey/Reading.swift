@@ -62,6 +62,8 @@ package struct Reading: Equatable, Sendable {
     /// The time zone, in minutes east of UTC.
     var zone = ReadingDefaults.zone
     var nulls: [[UInt8]] = []
+    /// Keys with a line break or a tab that the dataset has, and that therefore stay as they are.
+    var storedKeys: Set<[UInt8]> = []
 
     package init(columns: [Column]) { self.columns = columns }
 

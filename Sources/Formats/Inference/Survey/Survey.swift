@@ -57,6 +57,8 @@ struct Survey {
     private var doubted: ArraySlice<(line: Int, kind: RowSorter.Aside)> = []
     private var verdicts: [(line: Int, verdict: RowComparison.Verdict)] = []
     private var keyColumn: Int?
+    /// The keys that have a line break or a tab, as they are written.
+    private(set) var wrappedKeys: [[UInt8]] = []
     private var keyText = KeyText(reading: Reading(columns: []), digits: 0)
 
     init(_ layout: FileLayout, names: ColumnNames, options: ReadingHints, codeDigits: CodeDigits, keyParts: KeyParts?) {
@@ -271,7 +273,10 @@ struct Survey {
             keys.insert(key)
             order?.add(key)
             // A record may be stored with the line break, and a mirror must not remove it.
-            if KeyText.hasBreak(text) { keys.insert(text) }
+            guard KeyText.hasBreak(text) else { return }
+            let wrapped = KeyText.typed(String(decoding: text, as: UTF8.self))
+            keys.insert(wrapped)
+            if wrapped.count <= Limits.recordKeyBytes { wrappedKeys.append(wrapped) }
         }
     }
 
@@ -296,19 +301,6 @@ struct Survey {
                 column: columns[named[0]].column.name, line: cells.firstRow,
                 remedy: "split the merged cells and fill in each of them")
         }
-    }
-}
-
-/// Whether keys come in the order of their bytes, as those of an export do.
-private struct KeyOrder {
-    private(set) var count = 0
-    private(set) var ascends = true
-    private var last: [UInt8] = []
-
-    mutating func add(_ key: [UInt8]) {
-        count += 1
-        ascends = ascends && last.lexicographicallyPrecedes(key)
-        last = key
     }
 }
 

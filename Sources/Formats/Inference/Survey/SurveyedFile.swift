@@ -24,6 +24,7 @@ package struct SurveyedFile {
     private let doubtCount: Int
     private let joinedKey: JoinedKey?
     private let omission: FileRefusal?
+    private let wrappedKeys: [[UInt8]]
 
     /// Reads the whole file once.
     ///
@@ -59,6 +60,7 @@ package struct SurveyedFile {
         shortenedLine = mayBeOwn ? changed.filter { $0 > 0 }.min() : nil
         self.layout = layout
         self.names = names
+        wrappedKeys = parts == nil ? survey.wrappedKeys : []
         (rows, lastLine) = (survey.rows, survey.lastLine)
         keys = try survey.rows > 0 ? joinedKey?.keys(in: layout) ?? survey.keys : survey.keys
     }
@@ -73,6 +75,7 @@ package struct SurveyedFile {
         mapping.check = RowCheck(reading, schema: names.schema, joinedKey: joinedKey, repeated: repeated)
         let records = FileRecords(try layout.open(), mapping)
         (records.asides, records.widthMax, records.omission) = (asides[...], widthMax, omission)
+        records.wrappedKeys = wrappedKeys
         return records
     }
 }
@@ -99,11 +102,16 @@ package final class FileRecords {
     /// Why these may not be all of the file's records: a part of it was left out by a guess. Nothing may be removed for
     /// not being among them.
     package fileprivate(set) var omission: FileRefusal?
+    /// The keys that are written with a line break or a tab. Each gets a space there, unless it is kept.
+    package fileprivate(set) var wrappedKeys: [[UInt8]] = []
 
     package init(_ reader: any RowReader, _ mapping: RecordMapping) {
         self.reader = reader
         self.mapping = mapping
     }
+
+    /// Leaves these of the `wrappedKeys` as they are, since the dataset has them.
+    package func keep(_ keys: [[UInt8]]) { mapping.keep(keys) }
 
     /// The next record, or why it is none; nil at the end. Throws where the file cannot be read any further.
     package func next() throws(FileRefusal) -> (line: Int, outcome: RecordMapping.Outcome)? {

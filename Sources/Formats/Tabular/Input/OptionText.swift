@@ -26,6 +26,14 @@ package struct OptionText: Equatable, Sendable, ExpressibleByStringInterpolation
         }
     }
 
+    /// The options that it names, for a page that offers them as choices.
+    package var options: [(name: String, value: String?)] {
+        parts.compactMap { part in
+            guard case let .option(name, value) = part else { return nil }
+            return (name, value.map { Self.word($0, of: name) })
+        }
+    }
+
     /// The text for a user at a terminal.
     package var commandLine: String {
         parts.reduce(into: "") { text, part in
