@@ -125,8 +125,8 @@ let product: [Target] = [
     module(
         "Sources/HTTP/StewardPages",
         uses: [
-            "HTTPGateway", "Reports", "Localization", "AdminWire", "KhoClient", "Wire", "Records", "Cryptography",
-            "JSON", "Core", http1,
+            "HTTPGateway", "Imports", "Inference", "Reports", "Localization", "Tabular", "AdminWire", "KhoClient",
+            "Wire", "Records", "Cryptography", "JSON", "Core", http1,
         ], settings: unoptimized),
     module(
         "Sources/HTTP/HTTPGateway",
@@ -395,8 +395,8 @@ let testTargets: [Target] = [
     tests(
         "Tests/HTTP/StewardPagesTests",
         uses: [
-            "kho", "kho-http", "StewardPages", "HTTPGateway", "khod", "KhoClient", "Records", "Configuration", "Core",
-            "Harness", "TestSupport", nio,
+            "kho", "kho-http", "StewardPages", "HTTPGateway", "khod", "KhoClient", "Records", "Configuration", "JSON",
+            "Core", "Harness", "TestSupport", nio,
         ]),
     tests(
         "Tests/HTTP/HTTPGatewayTests",

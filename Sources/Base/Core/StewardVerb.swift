@@ -10,6 +10,7 @@ package enum StewardVerb: String, CaseIterable, Sendable {
     case refuse = "agreement.refuse"
     case suspend = "agreement.suspend"
     case revoke = "agreement.revoke"
+    case extend = "agreement.extend"
     case pauseAgreement = "agreement.pause"
     case pauseDataset = "dataset.pause"
     case review = "dataset.review"
@@ -23,7 +24,7 @@ package enum StewardVerb: String, CaseIterable, Sendable {
     /// A member of a request. The raw value is its name in the document.
     package enum Member: String, Sendable {
         case code, dataset, consumer, consumerAgency, actions, fields, purpose, from, until, recordsADay
-        case reference, reason, urgent, cancel, seen
+        case reference, reason, urgent, cancel, seen, also
         case condition = "where"
     }
 
@@ -33,7 +34,7 @@ package enum StewardVerb: String, CaseIterable, Sendable {
     /// The kind of object that the verb changes.
     package var subject: Subject {
         switch self {
-        case .propose, .withdraw, .approve, .refuse, .suspend, .revoke, .pauseAgreement: .agreement
+        case .propose, .withdraw, .approve, .refuse, .suspend, .revoke, .extend, .pauseAgreement: .agreement
         case .pauseDataset, .review, .confirm: .dataset
         }
     }
@@ -62,6 +63,7 @@ package enum StewardVerb: String, CaseIterable, Sendable {
                 .recordsADay, .reference,
             ]
         case .approve: [.fields, .condition, .until, .recordsADay, .reason] + (level.guardsDecisions ? [.actions] : [])
+        case .extend: [.until, .reason, .also]
         case .pauseAgreement, .pauseDataset: [.from, .until, .reason, .urgent, .cancel]
         case .withdraw, .refuse, .suspend, .revoke, .review, .confirm: [.reason]
         }
@@ -72,6 +74,7 @@ package enum StewardVerb: String, CaseIterable, Sendable {
         switch self {
         case .propose: [.dataset, .actions, .fields, .purpose]
         case .refuse: [.reason]
+        case .extend: [.until]
         case .withdraw, .approve, .suspend, .revoke, .pauseAgreement, .pauseDataset, .review, .confirm: []
         }
     }
@@ -79,7 +82,7 @@ package enum StewardVerb: String, CaseIterable, Sendable {
     /// All members that an entry may have. An administrator who decides for the owner cites its letter in `reference`.
     package func allowedMembers(forAdministrator: Bool, at level: Level) -> [Member] {
         let code: [Member] = takesCode ? [.code] : []
-        let letter: [Member] = forAdministrator && (self == .approve || isPause) ? [.reference] : []
+        let letter: [Member] = forAdministrator && (self == .approve || self == .extend || isPause) ? [.reference] : []
         return code + loggedMembers(at: level) + letter
     }
 }
@@ -90,4 +93,10 @@ extension Level {
 
     /// Whether a new dataset keeps the day on which it was entered.
     package var datesDatasets: Bool { self >= .four }
+
+    /// Whether there is the verb `extend`, and agreements remember that an administrator has shortened them.
+    package var extendsTerms: Bool { self >= .five }
+
+    /// Whether a steward can have the mark `clerk`.
+    package var knowsClerks: Bool { self >= .five }
 }

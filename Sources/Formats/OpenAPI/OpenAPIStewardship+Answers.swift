@@ -55,7 +55,9 @@ extension OpenAPIStewardship {
             object(
                 "ListedField", ["name": text, "kind": text, "sensitivity": text],
                 ["title": text, "scale": number, "codeList": text]),
-            object("Agency", agency, ["endUser": text, "otherGateway": text, "firstPauseDay": text, "after": cursor]),
+            object(
+                "Agency", agency,
+                ["endUser": text, "otherGateway": text, "firstPauseDay": text, "clerk": truth, "after": cursor]),
             object("AgencySystem", ["code": text, "name": text], ["steward": truth]),
             object("AgencyDataset", dataset, .object((details.members ?? []) + (own.members ?? []))),
         ]
@@ -74,7 +76,7 @@ extension OpenAPIStewardship {
             "ownerName": text, "consumerAgencyName": text, "consumerName": text, "datasetName": text,
             "key": described("The key's name. Every reading action gives the keys"), "keyTitle": text,
             "keySensitivity": text, "fieldDetails": list(of: "ListedField"), "someRecords": truth, "refused": truth,
-            "ownerSuspendedToo": truth, "seen": seen,
+            "ownerSuspendedToo": truth, "extended": one("Stamp"), "extendable": truth, "seen": seen,
         ]
         let stamp: Document = [
             "act": text, "at": time, "by": described("AGENCY/SYSTEM"), "as": described("steward or administrator"),
@@ -86,7 +88,11 @@ extension OpenAPIStewardship {
             object("Pause", ["from": time, "until": time, "announced": one("Stamp")]),
             object(
                 "Decision", decision,
-                ["state": state, "warnings": texts, "index": number, "agreement": one("Agreement")]),
+                [
+                    "state": state, "warnings": texts, "index": number, "agreement": one("Agreement"),
+                    "also": list(of: "FurtherDecision"),
+                ]),
+            object("FurtherDecision", decision),
         ]
     }
 
@@ -95,7 +101,8 @@ extension OpenAPIStewardship {
             "state": text, "warnings": texts, "seen": seen, "agreement": one("Agreement"),
             "dataset": one("AgencyDataset"), "systems": list(of: "SystemRecords"),
             "otherGrants": list(of: "OtherGrant"),
-            "selfOpening": list(of: "SelfOpening"),
+            "selfOpening": list(of: "SelfOpening"), "beyondLast": one("BeyondLast"),
+            "also": list(of: "FurtherDecision"),
         ]
         let system: Document = ["code": text, "name": text, "records": described("all, some, none or unknown")]
         let source: Document = [
@@ -106,6 +113,9 @@ extension OpenAPIStewardship {
             object("Preview", ["kind": text, "code": text, "effect": text, "level": number], details),
             object("SystemRecords", system, ["filter": described("Selects these records for their owner")]),
             object("OtherGrant", ["actions": texts, "fields": texts], source),
+            object(
+                "BeyondLast", ["agreement": text],
+                ["fields": texts, "actions": texts, "records": truth, "recordsADay": truth, "systems": truth]),
             object("SelfOpening", ["opens": text, "writes": texts, "fields": texts]),
         ]
     }

@@ -42,7 +42,7 @@ struct OpenAPIStewardship {
 
     var schemas: [Document.Member] {
         // One verb for each distinct body.
-        let verbs: [StewardVerb] = [.propose, .approve, .pauseAgreement, .refuse, .withdraw]
+        let verbs: [StewardVerb] = [.propose, .approve, .pauseAgreement, .refuse, .withdraw, .extend]
         return verbs.map(body) + [Self.previewRequest] + Self.answers
     }
 
@@ -61,6 +61,7 @@ struct OpenAPIStewardship {
         case .refuse: ("Refuse a proposal", "Refusal")
         case .suspend: ("Suspend an agreement until it is approved again", "Reason")
         case .revoke: ("Revoke an agreement permanently", "Reason")
+        case .extend: ("Move the last day of agreements; their other terms stay", "TermExtension")
         case .pauseAgreement: ("Announce or cancel days on which an agreement grants nothing", "PauseNotice")
         case .pauseDataset: ("Announce or cancel days on which only the owner has access", "PauseNotice")
         case .review: ("Record that the catalogue describes the dataset correctly", "Reason")
@@ -124,6 +125,7 @@ struct OpenAPIStewardship {
         switch member {
         case .code, .dataset, .purpose: text
         case .actions, .fields: texts
+        case .also: ["type": "array", "items": text, "description": "Further agreements. All are extended, or none"]
         case .consumer: described("AGENCY/SYSTEM")
         case .consumerAgency: described("Instead of consumer: all systems of this agency")
         case .condition: described("A condition as in SQL")

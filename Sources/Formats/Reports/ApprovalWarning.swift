@@ -26,6 +26,8 @@ package enum ApprovalWarning: Equatable, Sendable {
     case otherRightsHaveNoLimit
     /// The consumer may write fields by which this agreement selects records.
     case selfOpening(fields: [String], agreement: String)
+    /// It gives more than the consumer's last agreement for the dataset did.
+    case beyond(agreement: String, ApprovalPreview.Excess)
     case termIsOver
     /// The agreement or its dataset has a pause, which no approval ends.
     case paused
@@ -48,6 +50,7 @@ package enum ApprovalWarning: Equatable, Sendable {
         let scans = actions.contains("scan"), counts = actions.contains("count")
         add(scans || counts ? .allKeys(byCounting: !scans) : .keysCanBeTried, if: givesKeys)
         add(.personalFields(personal), if: agreement.reads && !personal.isEmpty)
+        all += preview.beyondLast.excesses.map { .beyond(agreement: preview.beyondLast.agreement, $0) }
         for system in preview.systems { add(.systemGetsNothing(system), if: system.getsNothing) }
         let isExplained = !preview.systems.isEmpty && preview.systems.allSatisfy(\.getsNothing)
         add(.noRecord, if: findsNoRecord && !isExplained)

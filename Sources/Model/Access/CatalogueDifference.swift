@@ -148,6 +148,7 @@ package struct CatalogueDifference: Equatable, Sendable {
             switch member {
             case "active": after.active ? .showsMore : .none
             case "attributes": isReader && isNewValue ? .showsMore : .none
+            case "clerk": isReader && after.clerk ? .showsMore : .none
             case "steward": isReader && after.steward ? .showsMore : .none
             case "identities": isReader && isNewIdentity ? .showsMore : .none
             default: .none

@@ -33,6 +33,8 @@ package struct Principal: Equatable, Sendable {
     package var identities: [Identity] = []
     /// Whether it proposes and decides for its agency. Only a consumer can.
     package var steward = false
+    /// Whether the stewards' pages let it upload, and show it its own agency's personal data. Only a steward can.
+    package var clerk: Bool = false
 
     /// Nobody in particular. No catalogue has it, so no agreement can name it and no write be by it.
     package static let anonymous = Principal(
@@ -238,6 +240,10 @@ package struct Agreement: Equatable, Sendable {
     package var proposed: Stamp?
     package var decided: Stamp?
     package var suspended: Stamp?
+    /// Who last extended it.
+    package var extended: Stamp?
+    /// Nil until its terms change at `Level.extendsTerms`. Read `shortening`.
+    var notedShortening: Shortening?
     /// The first `decided`: past months are counted by it, and its act is `approve` if the agreement was ever approved.
     package var answered: Stamp?
     /// While a pause is in force the agreement grants nothing.
@@ -254,6 +260,8 @@ package struct Agreement: Equatable, Sendable {
         (proposed, decided, suspended, pauses) = (other.proposed, other.decided, other.suspended, other.pauses)
         (isOwnersDecision, pastReferences, answered) = (other.isOwnersDecision, other.pastReferences, other.answered)
         ownersWord = other.ownersWord
+        extended = other.extended
+        notedShortening = other.notedShortening
     }
 }
 

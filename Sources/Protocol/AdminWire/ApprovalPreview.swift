@@ -12,6 +12,17 @@ package struct ApprovalPreview: Sendable {
         package let getsNothing: Bool
     }
 
+    /// Something that the consumer's last agreement for the dataset did not give.
+    package enum Excess: Equatable, Sendable {
+        case fields([String])
+        case actions([String])
+        /// A part of that agreement's condition is missing.
+        case records
+        case recordsADay
+        /// That agreement was for one system, and this one is for the agency.
+        case systems
+    }
+
     /// The agreement as it would be stored.
     package let agreement: SeenAgreement
     /// The digest of the agreement as it is now.
@@ -21,6 +32,8 @@ package struct ApprovalPreview: Sendable {
     package let otherGrants: [SeenAgreement]
     /// Fields that the consumer may write, and by which an agreement selects records.
     package let selfOpening: [(fields: [String], agreement: String)]
+    /// The code of the consumer's last agreement, and what this one gives beyond it.
+    package let beyondLast: (agreement: String, excesses: [Excess])
 
     package init(_ answer: Document) {
         agreement = SeenAgreement(answer["agreement"] ?? .null)
@@ -33,5 +46,11 @@ package struct ApprovalPreview: Sendable {
         }
         otherGrants = answer.list("otherGrants").map { SeenAgreement($0) }
         selfOpening = answer.list("selfOpening").map { (fields: $0.texts("fields"), agreement: $0.text("opens")) }
+        let last = answer["beyondLast"] ?? .null
+        let excesses: [(member: String, excess: Excess)] = [
+            ("records", .records), ("fields", .fields(last.texts("fields"))),
+            ("actions", .actions(last.texts("actions"))), ("recordsADay", .recordsADay), ("systems", .systems),
+        ]
+        beyondLast = (last.text("agreement"), excesses.filter { last[$0.member] != nil }.map(\.excess))
     }
 }

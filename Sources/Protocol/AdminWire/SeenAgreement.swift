@@ -53,6 +53,8 @@ package struct SeenAgreement: Equatable, Sendable {
     package var isPaused: Bool { document["paused"] == true }
     /// Whether the owner has suspended it beside the data centre, which leaves no stamp.
     package var isSuspendedByBoth: Bool { document["ownerSuspendedToo"] == true }
+    /// Only those who decide on the agreement are told.
+    package var isExtendable: Bool { document["extendable"] == true }
     /// The digest of the agreement and its dataset. Only those who decide on the agreement get it.
     package var seen: String? { document.filled("seen") }
 

@@ -25,7 +25,7 @@ extension SeenStamp {
 
     /// The object's stamps, the oldest first.
     package static func all(of object: Document) -> [SeenStamp] {
-        let names = ["proposed", "decided", "suspended", "reviewed", "confirmed"]
+        let names = ["proposed", "decided", "suspended", "extended", "reviewed", "confirmed"]
         return names.compactMap { SeenStamp($0, of: object) }.sorted { $0.time < $1.time }
     }
 }

@@ -14,14 +14,46 @@ struct ApprovalEffect {
     /// The attributes that the stored condition names. No others are filled in, or previews would read them all.
     let knownAttributes: [String]
 
-    /// `systems`, `otherGrants` and `selfOpening`.
+    /// `systems`, `otherGrants`, `selfOpening` and `beyondLast`.
     var members: [Document.Member] {
         let systems: [Principal] = catalogue.systems(of: agreement.consumer)
         return [
             .init("systems", .array(systems.map { records(for: $0) })),
             .init("otherGrants", .array(classGrants + otherAgreements)),
             .init("selfOpening", .array(selfOpening(for: systems))),
-        ]
+        ] + (beyondLast.map { [.init("beyondLast", $0)] } ?? [])
+    }
+
+    /// What the agreement gives beyond the one that was last approved for these systems before it; nil if nothing.
+    private var beyondLast: Document? {
+        func rank(_ other: Agreement) -> (Int64, UInt32) { (other.answered?.time.milliseconds ?? 0, other.id.rawValue) }
+        let earlier = neighbours.filter { $0.wasApproved && rank($0) < rank(agreement) }
+        guard let last = earlier.max(by: { rank($0) < rank($1) }) else { return nil }
+        let fields = agreement.fields.subtracting(last.fields).intersection(dataset.schema.mask)
+        let added = agreement.actions.subtracting(last.actions.union(.export))
+        var members: [Document.Member] = []
+        if !fields.isEmpty { members.append(.init("fields", names(of: fields.fields))) }
+        if !added.isEmpty {
+            members.append(
+                .init("actions", .array(Actions.names.filter { added.contains($0.1) }.map { .string($0.0) })))
+        }
+        if let old = last.condition, agreement.condition?.includes(old) != true {
+            members.append(.init("records", true))
+        }
+        if agreement.recordsADay ?? .max > last.recordsADay ?? .max { members.append(.init("recordsADay", true)) }
+        if case (.principal, .agency) = (last.consumer, agreement.consumer) { members.append(.init("systems", true)) }
+        return members.isEmpty ? nil : .object([.init("agreement", .string(last.code))] + members)
+    }
+
+    /// The other agreements on the dataset that are for any of these systems.
+    private var neighbours: [Agreement] {
+        guard let agency = catalogue.consumerAgency(of: agreement) else { return [] }
+        return catalogue.agreements.filter { other in
+            guard other.dataset == dataset.id, other.id != agreement.id, catalogue.consumerAgency(of: other) == agency
+            else { return false }
+            return other.consumer == agreement.consumer
+                || [other.consumer, agreement.consumer].contains(.agency(agency))
+        }
     }
 
     /// Which records the agreement gives this system.
@@ -83,14 +115,7 @@ struct ApprovalEffect {
     /// The other approved agreements of these systems. One that is paused or begins later counts too: it comes into
     /// force without another decision.
     private var otherAgreements: [Document] {
-        guard let agency = catalogue.consumerAgency(of: agreement) else { return [] }
-        let others: [Agreement] = catalogue.agreements.filter { other in
-            guard other.dataset == dataset.id, other.id != agreement.id, other.state == .approved,
-                other.until.map({ time < $0 }) != false, catalogue.consumerAgency(of: other) == agency
-            else { return false }
-            return other.consumer == agreement.consumer
-                || [other.consumer, agreement.consumer].contains(.agency(agency))
-        }
+        let others = neighbours.filter { other in other.state == .approved && other.until.map { time < $0 } != false }
         return Page.sorted(others, after: nil, code: \.code).map { other in
             let isPaused: Bool = other.pauses.isInForce(at: time) || dataset.pauses.isInForce(at: time)
             var members: [Document.Member] = [.init("agreement", .string(other.code))]

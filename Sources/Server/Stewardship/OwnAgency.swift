@@ -17,6 +17,7 @@ struct OwnAgency {
             .init("level", .int(Int64(catalogue.level.rawValue))),
         ]
         if caller.isEndUserSigned { members.append(.init("endUser", .string(caller.endUser))) }
+        if catalogue.principal(caller.principal)?.clerk == true { members.append(.init("clerk", true)) }
         if let gateway = caller.bearer.flatMap(otherGateway) {
             members.append(.init("otherGateway", .string(catalogue.path(of: gateway))))
         }

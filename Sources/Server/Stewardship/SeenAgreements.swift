@@ -33,6 +33,7 @@ struct SeenAgreements {
         members += standing(of: agreement, on: dataset)
         let stamps = [
             ("proposed", agreement.proposed), ("decided", agreement.decided), ("suspended", agreement.suspended),
+            ("extended", agreement.extended),
         ]
         for case (let name, let stamp?) in stamps {
             members.append(.init(name, asker.shown(stamp, in: catalogue).document))
@@ -56,6 +57,7 @@ struct SeenAgreements {
             members.append(.init("ownerSuspendedToo", true))
         }
         if side == .owner {
+            if catalogue.isExtendable(agreement, at: time) { members.append(.init("extendable", true)) }
             members.append(.init("seen", .string(OwnedObject(dataset, agreement).digest(in: catalogue))))
         }
         return .object(members)

@@ -29,11 +29,12 @@ package struct LinkSignOn {
     }
 
     /// The principal of an agency's steward.
-    package static func steward(of agency: String) -> Document {
-        [
+    package static func steward(of agency: String, isClerk: Bool = true) -> Document {
+        let post: Document = [
             "code": "dau-moi", "agency": .string(agency), "name": "Đầu mối", "steward": true,
             "identities": .object([.init(issuer, .string(agency))]),
         ]
+        return .object((post.members ?? []) + (isClerk ? [.init("clerk", true)] : []))
     }
 
     /// A token of that steward. Neither text may need escaping in JSON.
@@ -45,5 +46,5 @@ package struct LinkSignOn {
     }
 
     /// The tables that make a `kho-http` serve the pages behind such links.
-    package static let configuration: String = "[tokens]\npath = true\n\n[steward]\n"
+    package static let configuration: String = "[tokens]\npath = true\n\n[steward]\nrecords = \"write\"\n"
 }

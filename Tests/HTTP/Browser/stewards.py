@@ -4,18 +4,17 @@
 # The provider fails with authlib 1.10.
 # pip: oidc-provider-mock==0.3.4 authlib==1.6.12
 
-import datetime
 import http.server
 import ssl
 import threading
 import time
 
 from office.person import Person
+from office.repository import day, prepare
 from office.sign_on import SignOn
-from rig import ROOT, Rig, check
+from rig import Rig, check
 
 NAMES = {"owner": "Cán bộ Tài chính", "tax": "Cán bộ Thuế", "clerk": "Văn thư"}
-COMMUNES = {"tan-yen": "Tân Yên", "viet-yen": "Việt Yên", "yen-the": "Yên Thế"}
 PEOPLE = """
 - {kind: principal, agency: owner, code: dau-moi, steward: true, identities: {sso: owner, brief: owner}}
 - {kind: principal, agency: tax, code: dau-moi, steward: true, identities: {sso: tax}}
@@ -24,28 +23,6 @@ PEOPLE = """
 - {kind: rules, code: tinh, review: 12 months, answer: 2 working days, notice: 7 working days}
 """
 BRIEF_SECONDS = 20
-
-
-def day(offset: int) -> str:
-    """A day from today, as the forms take it."""
-    return (datetime.datetime.now(datetime.UTC) + datetime.timedelta(days=offset, hours=7)).strftime("%d/%m/%Y")
-
-
-def prepare(rig: Rig) -> int:
-    """Starts a repository with 1,236 households and the contexts `of-owner` and `of-tax`. Returns its client port."""
-    port, _ = rig.start_kho()
-    rig.kho("apply", "-f", str(ROOT / "Tests/HTTP/stewards.yaml"))
-    folder = "kho-data/certificates"
-    for agency in "owner", "tax":
-        name = f"of-{agency}"
-        rig.kho(*f"cert client --role consumer --agency {agency} --system system --name {name} --dir {folder}".split())
-        files = f"--cert {folder}/{name}.crt --key {folder}/{name}.key --ca {folder}/ca.crt"
-        rig.kho("context", "add", name, "--endpoints", f"127.0.0.1:{port}", *files.split())
-    communes = ["key,name", *(f"{code},{name}" for code, name in COMMUNES.items())]
-    households = ["cccd,name,commune", *(f"024{n:09},Chủ hộ {n},{list(COMMUNES)[n % 3]}" for n in range(1236))]
-    for dataset, lines in ("xa", communes), ("ho", households):
-        rig.kho("import", dataset, "-f", "-", "--context", "of-owner", stdin="\n".join(lines) + "\n")
-    return port
 
 
 def readable(rig: Rig) -> list[str]:

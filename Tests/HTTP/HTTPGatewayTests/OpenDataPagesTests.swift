@@ -12,8 +12,9 @@ import Wire
     private let pages = OpenDataPages(url: "https://data.example.vn/du-lieu", site: Site())
     private let catalogue = OpenDataExamples.catalogue
 
-    private func own(_ dataset: PublishedDataset, in language: Language, canOrderAndGroup: Bool = true) -> DatasetPages
-    {
+    private func own(_ dataset: PublishedDataset, in language: Language, canOrderAndGroup: Bool = true) -> DatasetPages<
+        OpenDataPages
+    > {
         let dataset = BrowsedDataset(dataset, of: catalogue, canOrderAndGroup: canOrderAndGroup)
         return DatasetPages(site: pages, dataset: dataset, language: language)
     }

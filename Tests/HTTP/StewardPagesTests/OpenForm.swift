@@ -35,25 +35,41 @@ struct OpenForm: Sendable {
             try #require(!Self.pieces(page.html, " name=\"\(name)\"", ">").isEmpty, "no input \(name): \(text)")
             fields += values.map { (name, $0) }
         }
-        let target: String = between(step == "language" ? " formaction=\"" : " action=\"", "\"")
+        let target: String = between(step == "language" ? "\"language\" formaction=\"" : " action=\"", "\"")
         return OpenForm(person: person, path: target, page: try await person.post(target, fields + [("step", step)]))
     }
 
     /// Presses a check page's button, and returns the page that the browser is sent to.
-    @discardableResult func commit() async throws -> OpenForm {
-        let answer: OpenForm = try await press("commit")
+    @discardableResult func commit(_ typed: [String: [String]] = [:]) async throws -> OpenForm {
+        let answer: OpenForm = try await press("commit", typed)
         try #require(answer.status == 303, "\(answer.text)")
-        return try await person.open(try #require(answer.page.header("Location")))
+        var next = try await person.open(try #require(answer.page.header("Location")))
+        while next.page.header("Refresh") != nil { next = try await person.open(next.path) }
+        return next
+    }
+
+    /// Follows the first link whose text begins so, or presses the button that stands for it.
+    func follow(_ label: String) async throws -> OpenForm {
+        let all = Self.pieces(page.html, "<a ", "</a>") + Self.pieces(page.html, "<button ", "</button>")
+        let tag = try #require(all.first { Self.text("<" + $0).hasPrefix(label) }, "no link \(label): \(text)")
+        func attribute(_ name: String) -> String? {
+            Self.pieces(tag, name + "=\"", "\"").first?.replacing("&amp;", with: "&")
+        }
+        if let link = attribute("href") { return try await person.open(link) }
+        let target = try #require(attribute("formaction"))
+        let fields = answers.prefix(3) + [("query", attribute("value") ?? "")]
+        return OpenForm(person: person, path: target, page: try await person.post(target, Array(fields)))
     }
 
     /// The text beside a term of the check page.
     func fact(_ term: String) -> String { Self.text(between("<dt>\(term)</dt>", "</dd>")) }
 
-    /// The texts of the cells of a table's body.
-    func rows(_ table: String) -> [[String]] {
-        Self.pieces(between("<table class=\"\(table)\">", "</table>"), "<tr>", "</tr>").dropFirst().map { row in
-            Self.pieces(row, "<t", "</t").map { Self.text("<" + $0) }
-        }
+    /// The texts of the cells of a table's body. The table of records has no class.
+    func rows(_ table: String = "") -> [[String]] {
+        Self.pieces(between(table.isEmpty ? "<table>" : "<table class=\"\(table)\">", "</table>"), "<tr>", "</tr>")
+            .dropFirst().map { row in
+                Self.pieces(row, "<t", "</t").map { Self.text("<" + $0) }
+            }
     }
 
     func between(_ start: String, _ end: String) -> String { Self.pieces(page.html, start, end).first ?? "" }

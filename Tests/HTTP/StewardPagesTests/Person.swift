@@ -20,12 +20,29 @@ struct Person: Sendable {
         return try await send("POST", target, headers: headers + [type], body: pairs.joined(separator: "&"))
     }
 
-    /// Sends a request on a connection of its own.
+    /// Sends the form of an update, and follows its redirection.
+    func upload(
+        _ file: [UInt8], to dataset: String, others: String = "keep", site: String = "same-origin"
+    ) async throws -> OpenForm {
+        let part = "--boundary\r\nContent-Disposition: form-data; name="
+        let head = Array("\(part)\"file\"; filename=\"a\"\r\n\r\n".utf8)
+        let tail = Array("\r\n\(part)\"others\"\r\n\r\n\(others)\r\n--boundary--\r\n".utf8)
+        let headers = ["Sec-Fetch-Site: \(site)", "Content-Type: multipart/form-data; boundary=boundary"]
+        let page = try await send("POST", "/en/datasets/\(dataset)/upload", headers: headers, bytes: head + file + tail)
+        guard let next = page.header("Location") else { return OpenForm(person: self, path: "", page: page) }
+        return try await open(next)
+    }
+
     func send(_ method: String, _ target: String, headers: [String] = [], body: String = "") async throws -> ShownPage {
+        try await send(method, target, headers: headers, bytes: Array(body.utf8))
+    }
+
+    /// Sends a request on a connection of its own.
+    private func send(_ method: String, _ target: String, headers: [String], bytes: [UInt8]) async throws -> ShownPage {
         var head: [String] = ["\(method) \(target) HTTP/1.1", "Host: a", "Connection: close"] + headers
         if let token { head.append("Authorization: Bearer \(token)") }
-        head.append("Content-Length: \(body.utf8.count)")
-        let request = ByteBuffer(string: head.joined(separator: "\r\n") + "\r\n\r\n" + body)
+        head.append("Content-Length: \(bytes.count)")
+        let request = ByteBuffer(bytes: Array((head.joined(separator: "\r\n") + "\r\n\r\n").utf8) + bytes)
         let connection = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .connect(host: "127.0.0.1", port: port) { channel in
                 channel.eventLoop.makeCompletedFuture {
@@ -44,6 +61,7 @@ struct Person: Sendable {
 /// An answer, taken apart as far as tests need it.
 struct ShownPage: Sendable {
     let status: Int
+    let body: [UInt8]
     let html: String
     private let head: [String]
 
@@ -51,7 +69,18 @@ struct ShownPage: Sendable {
         let middle: Range<Int> = try #require(bytes.firstRange(of: [13, 10, 13, 10]))
         head = bytes[..<middle.lowerBound].split { $0 == 13 || $0 == 10 }.map { String(decoding: $0, as: UTF8.self) }
         status = Int(head[0].split(separator: " ")[1]) ?? 0
-        html = String(decoding: bytes[middle.upperBound...], as: UTF8.self)
+        let rest = bytes[middle.upperBound...]
+        body =
+            head.contains { $0.lowercased() == "transfer-encoding: chunked" }
+            ? try Self.joined(chunks: rest) : Array(rest)
+        html = String(decoding: body, as: UTF8.self)
+    }
+
+    private static func joined(chunks: ArraySlice<UInt8>) throws -> [UInt8] {
+        let line = chunks.prefix { $0 != 13 }
+        let size = try #require(Int(String(decoding: line, as: UTF8.self), radix: 16))
+        let rest = chunks.dropFirst(line.count + 2)
+        return size == 0 ? [] : Array(rest.prefix(size)) + (try joined(chunks: rest.dropFirst(size + 2)))
     }
 
     func header(_ name: String) -> String? {

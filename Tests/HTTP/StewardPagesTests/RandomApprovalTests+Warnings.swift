@@ -13,7 +13,7 @@ extension RandomApprovalTests {
         ("limit has no effect", "limit has no effect"), ("include fields that", "give further fields"),
         ("cover all records", "cover all records"), ("do not allow here", "is refused here"),
         ("limit does not count", "limit does not count"), ("make more records", "show further records"),
-        ("ends no pause", "ends no pause"),
+        ("ends no pause", "ends no pause"), ("Their last agreement", "the last agreement"),
     ]
     /// The page's words for the names in the terminal's lists.
     private static let titles: [String: String] = [

@@ -30,6 +30,10 @@ import Testing
             "this machine alone"
         ),
         ("http://a.example.vn", header, "https://"), ("https://a", header + "sign_out = \"javascript:1\"", "sign_out"),
+        ("https://a", header + "records = \"all\"", "one of read, write"),
+        ("https://a", "[site]\ncolour = \"#ffff00\"", "dark colour"),
+        ("https://a", "[site]\ncolour = \"#000}a{\"", "dark colour"),
+        ("https://a", "[site]\nemblem = \"/dev/null\"", "PNG or JPEG"),
     ])
     func anUnsafeSettingIsRefused(_ url: String, _ tables: String, _ reason: String) {
         let error = #expect(throws: ConfigurationError.self) { try read(url, tables) }

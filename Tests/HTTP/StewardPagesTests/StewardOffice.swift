@@ -91,6 +91,12 @@ final class StewardOffice: @unchecked Sendable {
         return service.port
     }
 
+    /// A person at a new `kho-http` with `[steward] records`. `more` has further tables.
+    func clerk(_ subject: String, records: String, more: String = "") async throws -> Person {
+        let tables = "[tokens]\nheader = \"Authorization\"\n[steward]\nrecords = \"\(records)\"\n\(more)"
+        return Person(port: try await serve(tables: tables), token: try token(subject))
+    }
+
     // MARK: The catalogue and the records
 
     /// Applies YAML documents as the administrator.

@@ -85,6 +85,11 @@ examples 'agreement apply'
 examples 'agreement pause'
 examples 'agreement suspend'
 examples 'agreement approve'
+for code in tt-2026-017 tt-2026-018; do
+    echo "- {kind: agreement, code: $code, dataset: shops, consumer: other-agency/reader, actions: [get]," \
+        'fields: [name], purpose: p, until: 2098-12-31}'
+done | kho apply -f -
+examples 'agreement extend'
 examples 'agreement revoke'
 examples 'agreement delete'
 

@@ -76,7 +76,7 @@ import Testing
             "tập dữ liệu d: - trường capital, MẤT DỮ LIỆU (12.480 bản ghi có giá trị)"
         ),
         ("agreement t + agreement, approved SHOWS MORE", "thỏa thuận t: + thỏa thuận, đã phê duyệt, MỞ RỘNG QUYỀN"),
-        ("agreement t ~ state approved→suspended", "thỏa thuận t: ~ state đã phê duyệt→tạm dừng"),
+        ("agreement t ~ state approved→suspended", "thỏa thuận t: ~ state đã phê duyệt→đình chỉ"),
         (
             "agreement t ~ until 2099-12-31T17:00:00Z→2098-06-30T17:00:00Z",
             "thỏa thuận t: ~ until hết 31/12/2099→hết 30/06/2098"

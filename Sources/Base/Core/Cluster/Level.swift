@@ -51,12 +51,17 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     ///   (`guardsDecisions`). A new dataset keeps the day of its entry (`datesDatasets`).
     package static let four = Level(rawValue: 4)
 
+    /// From release 0.6.0 on:
+    /// - An owner can extend agreements, which remember whether an administrator has shortened them (`extendsTerms`).
+    /// - A steward can have the mark `clerk` (`knowsClerks`).
+    package static let five = Level(rawValue: 5)
+
     /// The newest level that this build knows.
-    package static let newest = four
+    package static let newest = five
 
     /// The first release that knows the level; nil for a level that this build does not know.
     package var release: String? {
-        let releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"]
+        let releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"]
         return Int(rawValue) < releases.count ? releases[Int(rawValue)] : nil
     }
 

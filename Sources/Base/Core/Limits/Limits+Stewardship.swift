@@ -12,6 +12,10 @@ extension Limits {
     package static let pastReferences = 64
     /// Proposals of an agency's stewards in 24 hours: each stays in the catalogue.
     package static let proposalsADay = 20
+    /// Days after its last one on which an agreement can still be extended.
+    package static let extensionDays: Int64 = 90
+    /// Agreements that one request extends: several for each commune of a province.
+    package static let extendedAgreements: Int = 500
     /// Bytes of the document of a proposal or a decision: the longest condition, purpose and list of fields.
     package static let actBytes = 32_768
     /// Characters of `about.source`.

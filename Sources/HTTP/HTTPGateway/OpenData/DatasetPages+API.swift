@@ -1,7 +1,7 @@
 import Records
 import Reports
 
-extension DatasetPages {
+extension DatasetPages where Host == OpenDataPages {
     /// Help for programmers: commands with the dataset's own fields, and its OpenAPI document.
     var api: HTML {
         let path = "/v1/datasets/\(dataset.published.code)"
@@ -37,7 +37,8 @@ extension DatasetPages {
             example(words.say("Download a file"), "", "/records.csv"),
         ]
         return site.page(
-            title: "\(words.say("Using the API")) – \(name)", path: dataset.path + "/api", trail: trail, in: language,
+            title: "\(words.say("Using the API")) – \(name)", path: dataset.path + "/api",
+            trail: site.trail(to: dataset.published, in: language), in: language,
             """
             <h1>\(isolated: name) <small>\(words.say("Using the API"))</small></h1>
             <p>\(words.say("Programs can read this data as JSON, without an account, and from any web page.")) \

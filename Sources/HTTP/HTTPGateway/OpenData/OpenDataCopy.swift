@@ -41,16 +41,16 @@ package final class OpenDataSource: Sendable {
     /// Every dataset that everybody sees; nil if the cluster cannot be asked.
     package typealias Fetch = @Sendable () async -> [DatasetDescription]?
 
-    let bounds: QueryBounds
-    let counts = KeptCounts()
-    let searches: KeptSearches = KeptSearches()
+    let queries: PageQueries
     /// The source of reports; nil where no report is published.
     let reports: PublishedReports?
     private let fetch: Fetch
     private let state = Mutex(State())
 
     init(bounds: QueryBounds = QueryBounds(), reports: PublishedReports? = nil, _ fetch: @escaping Fetch) {
-        (self.bounds, self.reports, self.fetch) = (bounds, reports, fetch)
+        queries = PageQueries(bounds: bounds)
+        self.reports = reports
+        self.fetch = fetch
     }
 
     /// A source that asks the cluster.
@@ -101,7 +101,7 @@ package final class OpenDataSource: Sendable {
             }
             // The last answer may stand in, since the node judges each query for a report.
             let publication = publication ?? state.copy?.publication
-            let copy = OpenDataCopy(OpenCatalogue(datasets.compactMap(PublishedDataset.init)), publication)
+            let copy = OpenDataCopy(OpenCatalogue(datasets.compactMap { PublishedDataset($0) }), publication)
             state.copy = copy
             return copy
         }

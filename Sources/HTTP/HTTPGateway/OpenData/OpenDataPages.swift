@@ -124,7 +124,7 @@ package struct OpenDataPages: Sendable {
     }
 
     /// A page that says why there is no other. `way`: the link that leads on, if not to the home page.
-    func message(_ title: String, _ text: String, way: HTML? = nil, in language: Language) -> HTML {
+    package func message(_ title: String, _ text: String, way: HTML? = nil, in language: Language) -> HTML {
         let home: HTML = "<a href=\"\(root(language))/\">\(Words.of(language).say("Home"))</a>"
         return page(
             title: title, path: "/", isIndexed: false, in: language,
@@ -170,7 +170,7 @@ package struct OpenDataPages: Sendable {
             </head>
             \(body)
             <a class="skip" href="#main">\(words.say("Skip to the main content"))</a>
-            <header><a class="home" href="\(root(language))/">\(name)</a>
+            <header><a class="home" href="\(root(language))/">\(site.brand.heading(name, below: base.text))</a>
             <a href="\(root(other))\(path)\(query)" hreflang="\(other.rawValue)" lang="\(other.rawValue)">\(words.otherLanguage)</a></header>
             <main id="main">
             \(above)\(content)
@@ -184,6 +184,32 @@ package struct OpenDataPages: Sendable {
             </html>
 
             """
+    }
+}
+
+extension OpenDataPages: TableSite {
+    package var isPublic: Bool { true }
+    package var posted: HTML? { nil }
+
+    package func address(of dataset: PublishedDataset, in language: Language) -> String {
+        "\(root(language))/datasets/\(dataset.code)"
+    }
+
+    package func api(of dataset: PublishedDataset) -> String? { "\(base.text)/v1/datasets/\(dataset.code)" }
+
+    package func frame(_ page: TablePage, of dataset: PublishedDataset, in language: Language) -> HTML {
+        self.page(
+            title: page.title, path: "/datasets/\(dataset.code)\(page.path)", query: page.query,
+            trail: trail(to: dataset, in: language), isIndexed: page.isIndexed, isWide: page.isWide, in: language,
+            page.content)
+    }
+
+    /// The breadcrumbs of the pages below the dataset's own.
+    func trail(to dataset: PublishedDataset, in language: Language) -> [(title: String, path: String)] {
+        [
+            (dataset.publisher.name, "/agencies/\(dataset.publisher.code)"),
+            (dataset.name(in: language), "/datasets/\(dataset.code)"),
+        ]
     }
 }
 

@@ -10,7 +10,7 @@ package struct Publisher: Hashable, Sendable {
     package var name: String
 }
 
-/// An open dataset as its page and its entry in the catalogue tell it.
+/// A dataset as pages and the catalogue of open data tell it to one reader, who is mostly the public.
 package struct PublishedDataset: Equatable, Sendable {
     package var id: DatasetID
     package var code: String
@@ -21,7 +21,7 @@ package struct PublishedDataset: Equatable, Sendable {
     package var keyName: String
     /// The key's heading for people; nil where that is its name.
     package var keyTitle: String?
-    /// The fields that everybody sees.
+    /// The fields that the reader sees.
     package var schema: Schema
     /// The dataset's statistics; nil if something is hidden from the public, since they would reveal it.
     package var figures: DatasetSummary.Figures?
@@ -31,6 +31,9 @@ package struct PublishedDataset: Equatable, Sendable {
     package var pause: DatasetSummary.Pause?
     /// The rights under which it was described.
     package var policy = LogIndex(0)
+    package var actions: DatasetActions = [.get, .scan, .count]
+    /// Whether the reader sees a personal key or field.
+    package var isPersonal: Bool = false
 
     package func name(in language: Language) -> String {
         language == .english ? about.nameEnglish ?? name : name
@@ -45,12 +48,20 @@ extension PublishedDataset {
     /// Returns nil unless the dataset is open and the caller may scan it.
     package init?(_ dataset: DatasetDescription) {
         guard dataset.sharing == .open, dataset.actions.contains(.scan) else { return nil }
+        self.init(seen: dataset)
+    }
+
+    /// Any dataset, with the fields that its reader may read.
+    package init(seen dataset: DatasetDescription) {
+        let fields = dataset.schema.fields.filter { !dataset.writeOnly.contains($0.id) }
         self.init(
             id: dataset.id, code: dataset.code, name: dataset.name, about: dataset.summary?.about ?? AboutDataset(),
             publisher: Publisher(code: dataset.owner, name: dataset.summary?.ownerName ?? dataset.owner),
-            keyName: dataset.keyName, keyTitle: dataset.keyTitle, schema: dataset.schema,
+            keyName: dataset.keyName, keyTitle: dataset.keyTitle,
+            schema: Schema(version: dataset.schema.version, fields: fields),
             figures: dataset.summary?.figures, orders: dataset.summary?.orders ?? [], pause: dataset.summary?.pause,
-            policy: dataset.describedAt)
+            policy: dataset.describedAt, actions: dataset.actions,
+            isPersonal: dataset.hasPersonalKey || fields.contains { $0.sensitivity >= .personal })
     }
 }
 

@@ -8,6 +8,7 @@ package struct Site: Equatable, Sendable {
     package var descriptionEnglish: String
     /// Who runs the site.
     package var publisher: String
+    package var brand: Brand = Brand()
 
     package init(
         name: String = "Cổng dữ liệu mở", nameEnglish: String = "Open data portal",

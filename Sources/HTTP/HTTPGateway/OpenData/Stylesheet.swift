@@ -19,7 +19,8 @@ package enum Stylesheet {
           padding-block: .75rem; border-bottom: 1px solid var(--line) }
         header a { padding: .25rem 0 }
         footer { border-top: 1px solid var(--line); margin-top: 3rem; padding-block: 1rem; color: var(--soft) }
-        .home { font-weight: 600; text-decoration: none }
+        .home { display: flex; align-items: center; gap: .6rem; font-weight: 600; text-decoration: none }
+        .home img { height: 2.75rem; max-width: 8rem; object-fit: contain }
         a { color: var(--link) }
         :focus-visible { outline: 3px solid var(--link); outline-offset: 2px }
         .skip, .unseen { position: absolute; left: -100vw }
@@ -107,10 +108,10 @@ package enum Stylesheet {
         .found { min-width: 0 } aside h3 { margin-top: 1rem; font-size: 1rem } aside p { font-size: .9rem }
         .bars { margin: 0; font-size: .9rem } .bars li { break-inside: avoid }
         .values .bars { columns: 17rem; gap: 2rem }
-        .bars a { display: grid; grid-template-columns: 1fr auto; gap: .1rem .5rem; padding: .25rem .4rem .35rem;
+        .bars li > * { display: grid; grid-template-columns: 1fr auto; gap: .1rem .5rem; padding: .25rem .4rem .35rem;
           margin-inline: -.4rem; border-radius: .3rem; text-decoration: none; overflow-wrap: anywhere }
-        .bars a:hover, .bars [aria-current] { background: var(--mark) }
-        .bars a:hover span { text-decoration: underline }
+        .bars li > :hover, .bars [aria-current] { background: var(--mark) }
+        .bars li > :hover span { text-decoration: underline }
         .bars [aria-current] { font-weight: 600 } .bars [aria-current] span::before { content: "✓ " }
         .bars b { color: var(--text); font-weight: inherit; font-variant-numeric: tabular-nums }
         .bars svg { grid-column: 1 / -1; fill: var(--bar) }

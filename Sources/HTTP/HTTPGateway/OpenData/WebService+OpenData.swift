@@ -12,7 +12,8 @@ extension WebService {
     func openData(_ request: WebRequest) async throws(Problem) -> WebResponse {
         let path = request.target.path
         switch path {
-        case ["style.css"]: return Self.document("text/css; charset=utf-8", ByteBuffer(string: Stylesheet.text))
+        case ["style.css"]:
+            return Self.document("text/css; charset=utf-8", ByteBuffer(string: Stylesheet.text + site.brand.css))
         case ["robots.txt"]: return Self.document("text/plain; charset=utf-8", ByteBuffer(string: pages.robots))
         case ["sitemap.xml"]:
             return try await harvest("application/xml", path[0]) {

@@ -31,6 +31,22 @@ package struct Words: Sendable {
         }
     }
 
+    /// The usual name of the licence at this address, or else the site that has its text.
+    func name(ofLicence address: String) -> String {
+        let parts: [String] =
+            address.lowercased().split(separator: "/").dropFirst().map { String($0) } + ["", "", "", ""]
+        let host = String(parts[0].trimmingPrefix("www."))
+        switch (host, parts[1], parts[2]) {
+        case ("creativecommons.org", "publicdomain", "zero"): return "Creative Commons CC0 \(parts[3])"
+        case ("creativecommons.org", "licenses", let kind) where kind.hasPrefix("by"):
+            return "Creative Commons CC \(kind.uppercased()) \(parts[3])"
+        case ("opendatacommons.org", "licenses", "odbl"): return "Open Data Commons ODbL"
+        case ("opendatacommons.org", "licenses", "by"): return "Open Data Commons ODC-By"
+        case ("opendatacommons.org", "licenses", "pddl"): return "Open Data Commons PDDL"
+        default: return say("Terms of use at \(host)")
+        }
+    }
+
     package func name(of frequency: AboutDataset.Frequency) -> String {
         switch frequency {
         case .continuous: say("continuously")

@@ -3,6 +3,11 @@ import Core
 
 /// The settings of an instance that serves the pages for stewards: the table `[steward]`, and `tokens.path`.
 package struct StewardSettings: Equatable, Sendable {
+    /// What the pages may do with records.
+    package enum RecordAccess: String, CaseIterable, Sendable { case read, write }
+
+    /// Nil if they have no tables, files or uploads.
+    package let records: RecordAccess?
     /// Whether the first part of a request's path is its token.
     package let hasTokenInPath: Bool
     /// The address that ends the proxy's session.
@@ -14,7 +19,8 @@ package struct StewardSettings: Equatable, Sendable {
     init?(_ reader: ConfigurationReader, url: String, listen: Endpoint) throws(ConfigurationError) {
         let file: TOMLFile = reader.file
         let pathEntry: TOMLFile.Entry? = try reader.boolean("tokens.path") == true ? file["tokens.path"] : nil
-        guard let line = file.tables.first(where: { $0.name == "steward" })?.line ?? file["steward.sign_out"]?.line
+        let dotted = file["steward.sign_out"] ?? file["steward.records"]
+        guard let line = file.tables.first(where: { $0.name == "steward" })?.line ?? dotted?.line
         else {
             if let pathEntry { throw reader.error(pathEntry, "tokens.path needs the table [steward]") }
             return nil
@@ -41,6 +47,7 @@ package struct StewardSettings: Equatable, Sendable {
         }
         let usual: String = ":\(port)"
         origin = scheme + (authority.hasSuffix(usual) ? String(authority.dropLast(usual.count)) : authority)
+        records = file["steward.records"] == nil ? nil : try reader.choice("steward.records") as RecordAccess
         hasTokenInPath = pathEntry != nil
         self.signOut = signOut
     }

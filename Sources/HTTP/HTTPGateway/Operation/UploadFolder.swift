@@ -12,7 +12,7 @@ package struct UploadFolder {
     package init(_ configuration: WebConfiguration) {
         path = configuration.fileFolder ?? getenv("TMPDIR").map { String(cString: $0) } ?? "/var/tmp"
         policy = configuration.encryption
-        takesUploads = configuration.tokenHeader != nil && configuration.steward == nil
+        takesUploads = configuration.tokenHeader != nil && (configuration.steward.map { $0.records != nil } ?? true)
     }
 
     /// Directs the process's temporary files there. Call it before any other thread exists.

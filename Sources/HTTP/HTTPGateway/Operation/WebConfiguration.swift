@@ -48,6 +48,7 @@ package struct WebConfiguration: Equatable, Sendable {
         "site.description",
         "site.description_english",
         "site.publisher", "log.requests", "files.folder", "storage.encryption", "tokens.path", "steward.sign_out",
+        "steward.records", "site.province", "site.emblem", "site.colour",
     ]
 
     package init(_ file: TOMLFile) throws(ConfigurationError) {
@@ -88,6 +89,7 @@ package struct WebConfiguration: Equatable, Sendable {
         for (key, member) in texts {
             if let text = try reader.optionalString("site." + key) { site[keyPath: member] = text }
         }
+        site.brand = try Brand(reader)
         if let entry = file["log.requests"] {
             guard case let .boolean(value) = entry.value else {
                 throw reader.error(entry, "log.requests must be true or false")

@@ -35,7 +35,7 @@ package final class Caller: Sendable {
 
     /// The caller for the rest of one long request, which the expiry of its token does not end. Use it only after this
     /// one has had an answer from the cluster in the same request: that shows that the token was good at its beginning.
-    var lasting: Caller {
+    package var lasting: Caller {
         guard kind == .token else { return self }
         let client = client.withGrace(milliseconds: Bind.graceMillisecondsMax)
         return Caller(kind: kind, client: client, principal: principal, load: load)
@@ -148,5 +148,5 @@ extension Problem {
     }
 
     /// Whether it is one of these answers. Its caller has then seen the dataset.
-    var isLapse: Bool { status == .forbidden && AgreementLapse.allCases.contains { self == .lapsed($0) } }
+    package var isLapse: Bool { status == .forbidden && AgreementLapse.allCases.contains { self == .lapsed($0) } }
 }

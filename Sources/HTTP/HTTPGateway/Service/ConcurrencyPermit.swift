@@ -30,7 +30,7 @@ package final class PrincipalLoad: Sendable {
     }
 
     /// Counts an upload or a download until its permit is released.
-    func file() throws(Problem) -> ConcurrencyPermit {
+    package func file() throws(Problem) -> ConcurrencyPermit {
         guard files.wrappingAdd(1, ordering: .relaxed).newValue <= filesMax else {
             files.wrappingSubtract(1, ordering: .relaxed)
             throw .tooMany("more than \(filesMax) files at a time")

@@ -10,7 +10,33 @@ extension WebService {
     ) async throws(Problem) -> WebResponse {
         let known = ["where", "prefix", "fields", "order", "after"] + (kind == .csv ? ["bom", "separator"] : [])
         let query = try PageQuery(request, known: known)
-        let context = try request.context()
+        let isEnglish: Bool = request.headers.first(name: "Accept-Language")?.lowercasedHasPrefix("en") == true
+        return try await file(code, kind, query, try request.context(), isEnglish: isEnglish, request, caller)
+    }
+
+    /// The file that a table's link asks for, such as `records.xlsx`, with the table's fields. Nil for another name.
+    package func file(
+        named name: String, of dataset: PublishedDataset, _ parameters: [RequestTarget.Parameter],
+        _ context: RequestContext, isEnglish: Bool, _ request: WebRequest, _ caller: Caller
+    ) async throws(Problem) -> WebResponse? {
+        guard name.hasPrefix("records."), let kind = Route.FileKind(rawValue: String(name.dropFirst(8))) else {
+            return nil
+        }
+        func given(_ name: String) -> String { parameters.first { $0.name == name }?.value ?? "" }
+        var query = PageQuery()
+        query.condition = given("where")
+        query.prefix = given("prefix")
+        query.order = given("order")
+        query.fields = dataset.schema.fields.map(\.name)
+        try query.check()
+        return try await file(
+            dataset.code, kind, query, context, isEnglish: isEnglish, isForPerson: true, request, caller)
+    }
+
+    private func file(
+        _ code: String, _ kind: Route.FileKind, _ query: PageQuery, _ context: RequestContext, isEnglish: Bool,
+        isForPerson: Bool = false, _ request: WebRequest, _ caller: Caller
+    ) async throws(Problem) -> WebResponse {
         let now = WallClock.now()
         let current = try await caller.tagNow(of: code, kind, query, now, timeouts)
         if let tag = current, request.method != .POST, request.knows(tag.text) {
@@ -34,11 +60,10 @@ extension WebService {
                 ).disclosing(download.disclosure)
             }
         }
-        let isEnglish: Bool = request.headers.first(name: "Accept-Language")?.lowercasedHasPrefix("en") == true
         let format: RecordFormat = download.format(kind, isVietnamese: !isEnglish)
         let stream = FileStream(format, download.columns, first: download.first, rest: download.rest)
-        // A part of a workbook is of no use, so an error should come as a status.
-        if kind == .xlsx, request.method != .HEAD {
+        // A part of a workbook is of no use, and a browser discards that of any file. So an error should come as a status.
+        if kind == .xlsx || isForPerson, request.method != .HEAD {
             do { try await stream.prepare(until: end) } catch {
                 throw caller.problem(ofFile: error, view).disclosing(download.disclosure)
             }

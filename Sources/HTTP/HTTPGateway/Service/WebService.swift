@@ -15,7 +15,7 @@ package final class WebService: Responder {
     /// What everybody may see.
     let openData: OpenDataSource
     let timeouts: HTTPTimeouts
-    let uploads: UploadResources
+    package let uploads: UploadResources
     let waits = Waits()
     package let metrics = GatewayMetrics()
     let log: RequestLog?
@@ -154,6 +154,7 @@ package final class WebService: Responder {
         guard request.method == .GET || request.method == .HEAD else { throw .method(allowed: [.GET, .HEAD]) }
         let path = request.target.path
         if path.count == 2, path[0] == "errors", let page = ErrorPage.page(path[1]) { return page }
-        return try await openData(request)
+        if path == [Brand.emblemName], let emblem = site.brand.emblemResponse { return emblem }
+        return site.brand.allowingEmblem(in: try await openData(request))
     }
 }

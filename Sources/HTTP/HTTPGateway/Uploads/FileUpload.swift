@@ -6,37 +6,96 @@ import KhoClient
 import Tabular
 
 /// A file on its way from the disk into a dataset, as `kho import` brings it there.
-struct FileUpload: Sendable {
-    let view: DatasetView
-    let caller: Caller
-    let arguments: ImportArguments
-    let context: RequestContext
+package struct FileUpload: Sendable {
+    /// What an import has done, also if it has stopped early.
+    package struct Outcome: Sendable {
+        package var progress: ImportProgress = ImportProgress()
+        /// The first `rejectsMax` faults. A line may have several.
+        package var rejects: [Reject] = []
+        /// Nil if the import has stopped.
+        package var summary: ImportSummary?
+        package var failure: ImportFailure?
+        /// Whether its last batch may or may not be written.
+        package var isUncertain: Bool = false
+        package var removed: Int = 0
+    }
 
+    /// The faults that an outcome lists.
+    package static let rejectsMax: Int = 10_000
+    private static let timeout: Duration = .seconds(Limits.webRequestSeconds)
+
+    private let view: DatasetView
+    private let caller: Caller
+    private let arguments: ImportArguments
+    private let context: RequestContext
+
+    package init(view: DatasetView, caller: Caller, arguments: ImportArguments, context: RequestContext) {
+        self.view = view
+        self.caller = caller
+        self.arguments = arguments
+        self.context = context
+    }
+
+    /// Imports the file, and answers as `/v1` does.
     func write(_ file: InputFile) async throws(Problem) -> WebResponse {
         // Hours may have passed since the caller was identified.
         do throws(KhoError) { try await caller.confirm() } catch { throw problem(.client(error), written: 0) }
         let input: OpenedFile
-        do throws(FileRefusal) {
-            input = try await OpenedFile(file, arguments.hints, for: view.description, isWhole: arguments.isWhole) {
-                await CodeDigits(of: view.description, by: caller.client, context: context)
-            }
-        } catch { throw Problem(error, written: 0) }
-        var options = ImportOptions()
-        (options.isDryRun, options.isWhole, options.context) = (arguments.isDryRun, arguments.isWhole, context)
-        options.timeout = .seconds(Limits.webRequestSeconds)
-        let progress = Progress()
-        let importer = Importer(input.records, into: view.description, by: caller.client, options, journal: progress)
-        do throws(ImportFailure) { return answer(try await importer.run(), input) } catch {
-            let problem = problem(error, written: progress.written)
-            throw importer.hasUnknownOutcome ? problem.ofUnknownUpload : problem
+        do throws(FileRefusal) { input = try await open(file) } catch { throw Problem(error, written: 0) }
+        let outcome = await run(input, isDryRun: arguments.isDryRun)
+        if let summary = outcome.summary { return answer(summary, input) }
+        let problem = outcome.failure.map { self.problem($0, written: outcome.progress.written) } ?? Problem(.internal)
+        throw outcome.isUncertain ? problem.ofUnknownUpload : problem
+    }
+
+    /// Reads the whole file once, to find out how it is written.
+    package func open(_ file: InputFile) async throws(FileRefusal) -> OpenedFile {
+        try await OpenedFile(file, arguments.hints, for: view.description, isWhole: arguments.isWhole) {
+            await CodeDigits(of: view.description, by: caller.client, context: context)
         }
     }
 
-    /// What an import that ends too early has written.
-    private final class Progress: ImportJournal {
-        private(set) var written = 0
-        func write(_ rejects: [Reject]) {}
-        func save(_ progress: ImportProgress, isLast: Bool) { written = progress.written }
+    /// Finds the records that have none of these keys.
+    package func surplus(beside keys: KeyHashes) async throws(Problem) -> MirrorPlan {
+        do throws(KhoError) {
+            return try await MirrorPlan(
+                of: view.description, keeping: keys, by: caller.client, timeout: Self.timeout, context: context)
+        } catch { throw caller.problem(error) }
+    }
+
+    /// Writes the records. If none is rejected, it then removes the mirror's surplus.
+    package func run(_ input: OpenedFile, isDryRun: Bool, mirror: MirrorPlan? = nil) async -> Outcome {
+        var options = ImportOptions()
+        options.isDryRun = isDryRun
+        options.isWhole = arguments.isWhole
+        options.context = context
+        options.timeout = Self.timeout
+        let journal = Journal()
+        let importer = Importer(input.records, into: view.description, by: caller.client, options, journal: journal)
+        do throws(ImportFailure) {
+            let summary = try await importer.run(mirror: mirror)
+            if let mirror, !isDryRun, summary.progress.rejected == 0 {
+                do throws(KhoError) {
+                    let removed = try await mirror.remove(
+                        from: view.description, by: caller.client, timeout: Self.timeout, after: summary.removed
+                    ) { journal.outcome.progress.noteWrite(at: $0) }
+                    journal.outcome.removed = removed
+                } catch { throw .client(error) }
+            }
+            journal.outcome.summary = summary
+        } catch {
+            journal.outcome.failure = error
+            journal.outcome.isUncertain = importer.hasUnknownOutcome
+        }
+        return journal.outcome
+    }
+
+    private final class Journal: ImportJournal {
+        var outcome: Outcome = Outcome()
+        func write(_ rejects: [Reject]) {
+            outcome.rejects += rejects.prefix(FileUpload.rejectsMax - outcome.rejects.count)
+        }
+        func save(_ progress: ImportProgress, isLast: Bool) { outcome.progress = progress }
     }
 
     // MARK: Answering
@@ -116,7 +175,7 @@ extension Problem {
     }
 
     /// The problem of a file that is refused, at once or partway.
-    init(_ refusal: FileRefusal, written: Int) {
+    package init(_ refusal: FileRefusal, written: Int) {
         if let cause = refusal.cause {
             self = .noDisk("\(cause)")
             self.written = written

@@ -7,6 +7,8 @@ import Tabular
 /// form with a part `file`, or the file itself; options are in the URL, and in the form's other parts.
 struct UploadReader {
     private(set) var arguments = ImportArguments()
+    /// The parts that are a page's own, and no options.
+    private(set) var inputs: [String: String] = [:]
     private let resources: UploadResources
     /// The form's parser; nil where the body is the file.
     private var form: MultipartReader?
@@ -18,8 +20,9 @@ struct UploadReader {
     private var bytes = 0
 
     /// Reads the request's head alone.
-    init(_ request: WebRequest, in resources: UploadResources) throws(Problem) {
+    init(_ request: WebRequest, in resources: UploadResources, inputs: [String] = []) throws(Problem) {
         self.resources = resources
+        for name in inputs { self.inputs[name] = "" }
         for option in request.query { try set(option.name, option.value, isBare: option.isBare) }
         let field = try request.header("Content-Type") ?? ""
         let type = try Problem.parsing { () throws(RequestFault) in try HeaderParameters(field.utf8) }
@@ -78,7 +81,8 @@ struct UploadReader {
             }
             text += bytes
         case .endOfPart:
-            if let name = part?.name, name != "file" { try set(name, Self.option(text)) }
+            guard let name = part?.name, name != "file" else { return }
+            if inputs[name] == nil { try set(name, Self.option(text)) } else { inputs[name] = Self.option(text) }
         }
     }
 

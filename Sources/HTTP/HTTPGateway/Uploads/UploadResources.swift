@@ -3,16 +3,49 @@ import NIOPosix
 import Synchronization
 
 /// What all uploads share: disk space, and the slots in which files are read and imported.
-final class UploadResources: Sendable {
+package final class UploadResources: Sendable {
     /// Bytes that a file may have.
-    let fileBytes: Int
+    package let fileBytes: Int
     /// Bytes of all files.
     let disk: BodyBytes
-    let slots = UploadSlots(Limits.webUploadsInWork)
+    private let slots = UploadSlots(Limits.webUploadsInWork)
 
     init(fileBytes: Int) {
         self.fileBytes = fileBytes
         disk = BodyBytes(most: fileBytes * Limits.webUploadsInWork)
+    }
+
+    /// Reads or imports a file when a slot is free, on the threads for uploads.
+    package func inTurn<Result: Sendable>(_ work: @Sendable () async throws(Problem) -> Result) async throws(Problem)
+        -> Result
+    {
+        await slots.take()
+        defer { slots.giveBack() }
+        guard !Task.isCancelled else { throw Problem(.cancelled) }
+        return try await withTaskExecutorPreference(UploadThreads.shared) { () async throws(Problem) -> Result in
+            try await work()
+        }
+    }
+
+    /// Takes the file of a page's form, and the form's inputs of these names.
+    package func receive(
+        _ request: WebRequest, inputs: [String]
+    ) async throws(Problem) -> (file: UploadedFile, inputs: [String: String]) {
+        guard let body = request.incoming else { throw Problem(.internal) }
+        return try await withTaskExecutorPreference(UploadThreads.shared) {
+            () async throws(Problem) -> (UploadedFile, [String: String]) in
+            var reader = try UploadReader(request, in: self, inputs: inputs)
+            let file = try await reader.read(body)
+            return (file, reader.inputs)
+        }
+    }
+
+    /// Drops the rest of a refused form, since a browser shows no answer while it is still sending.
+    package func discard(_ request: WebRequest) async {
+        var bytes = 0
+        while bytes < fileBytes + Limits.webDiscardedBytes, let piece = try? await request.incoming?.next() {
+            bytes += piece.readableBytes
+        }
     }
 }
 
@@ -70,6 +103,8 @@ extension Limits {
     /// The most bytes of a file, unless the configuration says otherwise. All files together may have as many as are in
     /// work at a time.
     package static let webFileBytes = 256 << 20
+    /// Bytes by which a form may exceed that, and still get a page that says so.
+    static let webDiscardedBytes: Int = 1 << 30
     /// Files that are read and sent on at a time. Each can take 100 MB of memory.
     package static let webUploadsInWork = 4
     /// Bytes of a body for which its sender has `webRequestSeconds`.

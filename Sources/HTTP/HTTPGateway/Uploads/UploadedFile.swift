@@ -1,12 +1,16 @@
 import Core
 import Glibc
+import Synchronization
 import Tabular
 
-/// An uploaded file, kept in a nameless temporary file for as long as this object lives. Owned by one task.
-final class UploadedFile {
+/// An uploaded file, kept in a nameless temporary file for as long as this object lives. One task writes it.
+package final class UploadedFile: Sendable {
     private let resources: UploadResources
     private let descriptor: Int32
-    private var size = 0
+    private let written: Atomic<Int> = Atomic(0)
+
+    /// Its bytes.
+    package var size: Int { written.load(ordering: .relaxed) }
 
     init(in resources: UploadResources) throws(Problem) {
         self.resources = resources
@@ -21,14 +25,14 @@ final class UploadedFile {
     func write(_ bytes: [UInt8]) throws(Problem) {
         guard size + bytes.count <= resources.fileBytes else { throw .fileTooLarge(resources.fileBytes) }
         guard resources.disk.add(bytes.count) else { throw .overBudget }
-        size += bytes.count
+        written.add(bytes.count, ordering: .relaxed)
         do throws(FileError) { try FileAccess.writeAll(bytes, to: descriptor, path: "a temporary file") } catch {
             throw .noDisk("\(error)")
         }
     }
 
     /// What was written, to be read as long as this lives.
-    func input() throws(Problem) -> InputFile {
+    package func input() throws(Problem) -> InputFile {
         do throws(FileRefusal) {
             return try InputFile(unnamed: fcntl(descriptor, F_DUPFD_CLOEXEC, 0), name: "the file")
         } catch { throw .noDisk(error.message) }

@@ -25,11 +25,8 @@ extension WebService {
         return try await withTaskExecutorPreference(UploadThreads.shared) { () async throws(Problem) -> WebResponse in
             let file = try await reader.read(body)
             defer { withExtendedLifetime(file) {} }
-            await uploads.slots.take()
-            defer { uploads.slots.giveBack() }
-            guard !Task.isCancelled else { throw Problem(.cancelled) }
             let upload = FileUpload(view: view, caller: caller.lasting, arguments: reader.arguments, context: context)
-            return try await upload.write(try file.input())
+            return try await uploads.inTurn { () async throws(Problem) in try await upload.write(try file.input()) }
         }
     }
 

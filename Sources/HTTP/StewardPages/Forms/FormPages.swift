@@ -8,11 +8,7 @@ struct FormPages {
     let form: any Form
 
     func questions(_ data: FormData, faults: [Fault] = [], status: HTTPResponseStatus = .ok) async -> WebResponse {
-        let items: [HTML] = faults.map { fault -> HTML in
-            guard let input = fault.input else { return "<li>\(fault.text)</li>" }
-            return "<li><a href=\"#\(input)\">\(fault.text)</a></li>"
-        }
-        let summary: HTML = faults.isEmpty ? "" : alert(visit.say("There is a problem"), "<ul>\(items)</ul>")
+        let summary: HTML = visit.words.summary(of: faults)
         let inputs: HTML = await inputs(data, faults)
         return page(form.title, status: status, above: summary, inputs)
     }
@@ -26,7 +22,7 @@ struct FormPages {
                 The agreement or the dataset was changed after you opened this form. Your answers are kept: \
                 check them, and continue.
                 """)
-        let summary: HTML = alert(notDone, "<p>\(advice)</p>\(form.subject.state)")
+        let summary: HTML = Markup.alert(notDone, "<p>\(advice)</p>\(form.subject.state)")
         let inputs: HTML = await inputs(data, [])
         return page(form.title, status: .conflict, above: summary, inputs)
     }
@@ -56,7 +52,7 @@ struct FormPages {
         let title: String = visit.say("Check before you confirm")
         guard rightsChanged else { return page(title, content) }
         let advice: String = visit.say("What they already have has changed. Check this page again before you confirm.")
-        return page(title, status: .conflict, above: alert(notDone, "<p>\(advice)</p>"), content)
+        return page(title, status: .conflict, above: Markup.alert(notDone, "<p>\(advice)</p>"), content)
     }
 
     private func inputs(_ data: FormData, _ faults: [Fault]) async -> HTML {
@@ -81,10 +77,6 @@ struct FormPages {
             """
         let shown: String = status == .ok ? title : visit.say("Error: \(title)")
         return visit.page(shown, status: status, trail: trail, switchesByForm: true, whole)
-    }
-
-    private func alert(_ heading: String, _ content: HTML) -> HTML {
-        "<div class=\"faults\" role=\"alert\" tabindex=\"-1\" autofocus><h2>\(heading)</h2>\n\(content)</div>\n"
     }
 
     private func heading(_ title: String) -> HTML { "<h1>\(title)</h1>\n" }

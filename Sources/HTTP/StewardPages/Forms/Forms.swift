@@ -12,9 +12,7 @@ enum Forms {
     ) async throws(Problem) -> WebResponse {
         let flow = FormFlow(visit: visit, form: try await form(verb, section, code, visit))
         guard let body else { return await flow.begin() }
-        guard let data = FormData(body: body) else {
-            throw Problem(.invalidRequest).saying("The form cannot be read. Open it again.")
-        }
+        guard let data = FormData(body: body) else { throw .unreadableForm }
         return try await flow.answer(data)
     }
 
@@ -27,6 +25,10 @@ enum Forms {
         case (.datasets?, "review"): return DutyForm(visit: visit, verb: .review, dataset: try visit.own(code))
         case (.datasets?, "confirm"): return DutyForm(visit: visit, verb: .confirm, dataset: try visit.own(code))
         case (.datasets?, "pause"): return PauseForm(visit, dataset: try visit.own(code))
+        case (.datasets?, "extend"):
+            let subject = FormSubject(try visit.own(code), in: .datasets, visit.words)
+            return ExtensionForm(
+                visit: visit, subject: subject, all: try await visit.agreements(about: code), only: nil)
         default: throw .nothingHere
         }
     }
@@ -41,6 +43,9 @@ enum Forms {
             let records: OwnRecords = try await OwnRecords(of: agreement, visit)
             let all: [SeenAgreement] = try await visit.agreements(about: agreement.dataset)
             return ApprovalForm(agreement: agreement, records: records, neighbours: all, resumes: verb == "resume")
+        case "extend":
+            let all = try await visit.agreements(about: agreement.dataset)
+            return ExtensionForm(visit: visit, subject: FormSubject(agreement, visit.words), all: all, only: agreement)
         case "pause": return PauseForm(visit, agreement: agreement)
         default:
             guard let stop = StopForm.Stop(rawValue: verb) else { throw .nothingHere }

@@ -19,12 +19,15 @@ struct ProposalForm: Form {
         dataset.owner == visit.agency.code ? say("Your agency owns this dataset, and needs no agreement.") : nil
     }
 
-    /// A steward's post is not offered: rights go to systems.
+    /// Of the stewards' posts only the own one is offered, and only where the pages show records.
     private var consumers: [(code: String, name: String)] {
         let systems: [Document] = visit.agency.systems.filter { $0["steward"]?.bool != true }
         let all: String = say("The whole agency: all its systems, also future ones")
         var consumers: [(code: String, name: String)] = systems.map {
             ($0.text("code"), $0.filled("name") ?? $0.text("code"))
+        }
+        if visit.frame.settings.records != nil, let post = visit.agency.principal.split(separator: "/").last {
+            consumers.insert((String(post), say("No system: I will open it on these pages")), at: 0)
         }
         consumers.append((Self.wholeAgency, all))
         return consumers

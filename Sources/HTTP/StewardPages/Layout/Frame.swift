@@ -17,6 +17,10 @@ struct Frame: Sendable {
     let address: Address
     /// Nil until the steward is known.
     var agency: Agency?
+    /// Whether the page needs the whole window.
+    var isWide: Bool = false
+    /// The query of this page in the other language; nil for the usual parameters of its address.
+    var query: String?
 
     var words: Words { Words.of(address.language) }
 
@@ -28,10 +32,16 @@ struct Frame: Sendable {
         _ title: String, status: HTTPResponseStatus = .ok, trail: [Crumb] = [], switchesByForm: Bool = false,
         _ content: HTML
     ) -> WebResponse {
+        let page = html(title, trail: trail, switchesByForm: switchesByForm, content)
+        return WebResponse(status: status, type: "text/html; charset=utf-8", bytes: page.bytes)
+    }
+
+    func html(_ title: String, trail: [Crumb], switchesByForm: Bool, _ content: HTML) -> HTML {
+        let body: HTML = isWide ? "<body class=\"full\">" : "<body>"
         let name: String = site.name(in: address.language)
         // Enter in a field presses the first button of its form, so this one comes after the content.
         let (link, button): (HTML, HTML) = switchesByForm ? ("", languageButton) : (languageLink, "")
-        let page: HTML = """
+        return """
             <!doctype html>
             <html lang="\(address.language.rawValue)">
             <head>
@@ -40,9 +50,9 @@ struct Frame: Sendable {
             <title>\(title) – \(name)</title>
             <link rel="stylesheet" href="\(address.base)/style.css">
             </head>
-            <body>
+            \(body)
             <a class="skip" href="#main">\(words.say("Skip to the main content"))</a>
-            <header><a class="home" href="\(address.link("/"))">\(name)</a>
+            <header><a class="home" href="\(address.link("/"))">\(site.brand.heading(name, below: address.base))</a>
             \(account)\(link)\(menu)</header>
             <main id="main">
             \(breadcrumb(trail))\(unknownOutcome)\(content)
@@ -52,7 +62,6 @@ struct Frame: Sendable {
             </html>
 
             """
-        return WebResponse(status: status, type: "text/html; charset=utf-8", bytes: page.bytes)
     }
 
     /// The warning after a change whose answer was lost. Error pages have it too, since the node may still be away.
@@ -66,15 +75,19 @@ struct Frame: Sendable {
         return "<p class=\"notice\" role=\"alert\"><b>\(text)</b></p>\n"
     }
 
+    private var translation: String {
+        query.map { address.link(address.page, in: address.language.other) + $0 } ?? address.translation
+    }
+
     private var languageLink: HTML {
         let other: Language = address.language.other
-        return "<a class=\"language\" href=\"\(address.translation)\" lang=\"\(other.rawValue)\">\(other.ownName)</a>"
+        return "<a class=\"language\" href=\"\(translation)\" lang=\"\(other.rawValue)\">\(other.ownName)</a>"
     }
 
     private var languageButton: HTML {
         let other: Language = address.language.other
         return """
-            <button class="language" form="form" name="step" value="language" formaction="\(address.translation)" \
+            <button class="language" form="form" name="step" value="language" formaction="\(translation)" \
             formnovalidate lang="\(other.rawValue)">\(other.ownName)</button>
             """
     }

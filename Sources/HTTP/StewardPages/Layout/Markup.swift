@@ -20,6 +20,25 @@ enum Markup {
 
     static func row(_ term: String, _ value: HTML) -> HTML { "<div><dt>\(term)</dt> <dd>\(value)</dd></div>\n" }
 
+    /// A table that scrolls sideways. The first cell of each row is its heading.
+    static func table(_ style: String, label: String, _ titles: [String], _ rows: [[HTML]]) -> HTML {
+        let head: [HTML] = titles.map { "<th scope=\"col\">\(isolated: $0)</th> " }
+        let body = rows.map { row -> HTML in
+            let cells: [HTML] = row.dropFirst().map { " <td>\($0)</td>" }
+            return "<tr><th scope=\"row\">\(row[0])</th>\(cells)</tr>\n"
+        }
+        return """
+            <div class="wide" role="group" aria-label="\(label)" tabindex="0"><table class="\(style)">
+            <thead><tr>\(head)</tr></thead><tbody>\(body)</tbody></table></div>
+
+            """
+    }
+
+    /// A link that looks like a button.
+    static func button(_ label: String, link: String, style: String = "secondary") -> HTML {
+        "<a class=\"button \(style)\" href=\"\(link)\">\(label)</a> "
+    }
+
     /// An item of `cards`.
     static func card(_ title: String, link: String, _ text: String, facts: HTML) -> HTML {
         """
@@ -39,7 +58,7 @@ enum Markup {
 
     /// An item of `verbs`: the link to a form, beside what that form does.
     static func verb(_ label: String, link: String, style: String = "secondary", _ effect: String) -> HTML {
-        "<li><a class=\"button \(style)\" href=\"\(link)\">\(label)</a> <p>\(effect)</p></li>\n"
+        "<li>\(button(label, link: link, style: style))<p>\(effect)</p></li>\n"
     }
 
     static func verbs(_ heading: String, _ verbs: [HTML]) -> HTML {

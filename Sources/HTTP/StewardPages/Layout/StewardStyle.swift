@@ -2,7 +2,7 @@ import HTTPGateway
 
 /// The stylesheet of the open data pages, and what these pages add to it.
 enum StewardStyle {
-    static let css: String = [Stylesheet.text, frame, content, FormStyle.css].joined(separator: "\n")
+    static let css: String = [Stylesheet.text, frame, content, tables, FormStyle.css].joined(separator: "\n")
 
     private static let frame: String = """
         :root { --bad: #a3170f; --bad-back: #fde7e5; --good: #0d5c2a; --good-back: #ddf3e3 }
@@ -19,6 +19,16 @@ enum StewardStyle {
         .menu a[aria-current] { color: inherit; font-weight: 600; border-color: var(--link) }
         @media (max-width: 40rem) { .account { margin: 0; flex-basis: 100% } .menu { column-gap: 1rem } }
         @media print { .menu, .language, .buttons, .verbs { display: none } #form { display: block } }
+        """
+
+    /// Buttons that stand for links, where a table has personal data.
+    private static let tables: String = """
+        body.full { max-width: 100rem } #main [hidden] { display: none } .sample td { white-space: nowrap }
+        button:where([name=query]:not(.button)) { font-weight: inherit; padding: 0; border: 0; background: none;
+          color: var(--link); text-align: inherit; text-decoration: underline; user-select: text }
+        .bars button { width: calc(100% + .8rem) }
+        .agreements :is(th, td) { min-width: 7rem } .agreements small { display: block }
+        input[type=file] { width: 100%; height: auto }
         """
 
     private static let content: String = """

@@ -42,7 +42,13 @@ extension Words {
 
     /// The stamps with their reasons, the oldest first.
     func history(_ agreement: SeenAgreement) -> HTML {
-        let lines: [HTML] = agreement.stamps.map { "<p>\(isolated: stamp($0))</p>\(Markup.quotation($0.reason))\n" }
+        let lines = agreement.stamps.map { one -> HTML in
+            let code = String(one.principal.prefix { $0 != "/" })
+            let name =
+                code == agreement.owner
+                ? agreement.ownerName : code == agreement.consumerAgency ? agreement.consumerAgencyName : code
+            return "<p>\(isolated: stamp(one, agency: name))</p>\(Markup.quotation(one.reason))\n"
+        }
         guard agreement.isSuspendedByBoth else { return "\(lines)" }
         let both: String = say("The providing agency has suspended it too. Resuming it needs that agency's new letter.")
         return "\(lines)<p>\(both)</p>\n"

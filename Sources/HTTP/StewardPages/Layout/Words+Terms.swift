@@ -74,9 +74,10 @@ extension Words {
     }
 
     /// What was done, by whom and when. The node names a person only to that person's agency.
-    func stamp(_ stamp: SeenStamp) -> String {
-        let post: String =
-            stamp.isBySteward ? say("the steward \(stamp.principal)") : say("the administrator \(stamp.principal)")
+    func stamp(_ stamp: SeenStamp) -> String { self.stamp(stamp, agency: say("the providing agency")) }
+
+    func stamp(_ stamp: SeenStamp, agency: String) -> String {
+        let post: String = stamp.isBySteward ? say("the steward of \(agency)") : say("the data centre")
         let (who, when): (String, String) = (stamp.person ?? post, time(stamp.time))
         return switch stamp.act {
         case "propose": say("Requested by \(who) on \(when)")
@@ -85,6 +86,7 @@ extension Words {
         case "refuse": say("Refused by \(who) on \(when)")
         case "suspend": say("Suspended by \(who) on \(when)")
         case "revoke": say("Revoked by \(who) on \(when)")
+        case "extend": say("Extended by \(who) on \(when)")
         case "pause": say("Announced by \(who) on \(when)")
         default: say("Confirmed by \(who) on \(when)")
         }

@@ -18,6 +18,10 @@ struct Agency: Sendable {
 
     var code: String { document.text("code") }
     var name: String { document.filled("name") ?? code }
+    /// The steward's post, as `agency/code`.
+    var principal: String { document.text("principal") }
+    /// Whether the steward may upload, and open the agency's own personal data.
+    var isClerk: Bool { document["clerk"] == true }
     /// The name that the token has; empty without one.
     var person: String { document.text("endUser") }
     /// The log's time, in milliseconds since 1970.

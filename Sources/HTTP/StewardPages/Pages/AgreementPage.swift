@@ -40,10 +40,10 @@ struct AgreementPage {
             <p class="kind">\(kind)</p>
             <h1>\(isolated: agreement.datasetName)</h1>
             <p>\(words.tag(agreement)) \(outlook)</p>
-            \(facts)\(pauses)<h2>\(words.say("Fields"))</h2>
+            \(opening)\(facts)\(pauses)<h2>\(words.say("Fields"))</h2>
             \(fields)<h2>\(words.say("Purpose"))</h2>
             \(Markup.quotation(agreement.purpose))
-            \(history)\(Markup.verbs(words.say("What you can do"), isOwner ? ownersVerbs : consumersVerbs))
+            \(history)\(Markup.verbs(words.say("What you can do"), isOwner ? extending + ownersVerbs : consumersVerbs))
             """)
     }
 
@@ -51,10 +51,47 @@ struct AgreementPage {
         switch agreement.standing {
         case .waiting where isOwner: words.say("Nothing is given until you approve.")
         case .waiting: words.say("The request was sent. The answer will be shown here and under To do.")
+        case .inForce where isReadHere: ""
+        case .ended where !isOwner && agreement.state == .approved:
+            words.say("If it ended within the last 90 days, ask the providing agency whether it can extend it.")
         case .inForce where !isOwner: words.say("The data can now be read through the data exchange bus (LGSP).")
         case .suspended where agreement.suspended?.isBySteward != true: words.say("Only the data centre can resume it.")
         default: ""
         }
+    }
+
+    private var showsRecords: Bool { visit.frame.settings.records != nil && !isOwner && agreement.standing == .inForce }
+
+    private var isReadHere: Bool {
+        showsRecords && [nil, visit.agency.principal].contains(agreement.system)
+            && agreement.actions.contains { $0 == "get" || $0 == "scan" }
+    }
+
+    /// The way to the records, or why the agreement gives the steward none.
+    private var opening: HTML {
+        if isReadHere {
+            let link = visit.link(toDataset: agreement.dataset, of: agreement.owner)
+            let lists = agreement.actions.contains("scan")
+            let start = link + (lists ? "/records" : "/record")
+            var buttons = [Markup.button(words.say("Open the records"), link: start, style: "primary")]
+            // The way through the table would use up a part of a daily limit.
+            if lists { buttons.append(Markup.button(words.say("Download for Excel"), link: link + "/records.xlsx")) }
+            return "<p class=\"buttons\">\(buttons)</p>\n"
+        }
+        guard showsRecords, agreement.system != visit.agency.principal, let system = agreement.systemName else {
+            return ""
+        }
+        return Markup.warning(
+            words.say(
+                """
+                This agreement is for the system “\(system)” alone. To open the records on these pages, ask for them \
+                for yourself or for the whole agency.
+                """))
+    }
+
+    private var extending: [HTML] {
+        guard agreement.isExtendable else { return [] }
+        return [verb("extend", words.say("Extend"), words.say("Move the last day. Everything else stays."))]
     }
 
     private var facts: HTML {

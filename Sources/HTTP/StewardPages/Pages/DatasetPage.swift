@@ -1,4 +1,6 @@
+import AdminWire
 import HTTPGateway
+import KhoClient
 import Records
 import Reports
 
@@ -12,15 +14,20 @@ struct DatasetPage {
         let dataset: Dataset = try await visit.listed(code)
         guard dataset.owner != visit.agency.code else { return visit.redirect("/datasets/\(dataset.code)") }
         let link: String = visit.link("/catalogue/\(dataset.code)/propose")
+        let isReadable = await described(code)?.actions.isDisjoint(with: [.get, .scan]) == false
+        let open: HTML = isReadable ? opening(dataset) : ""
         let ask: HTML =
-            "<p class=\"buttons\"><a class=\"button\" href=\"\(link)\">\(words.say("Ask for this data"))</a></p>\n"
+            "<p class=\"buttons\">\(open)<a class=\"button\" href=\"\(link)\">\(words.say("Ask for this data"))</a></p>\n"
         return try await page(dataset, in: .catalogue, "\(Markup.facts(facts(dataset)))\(ask)")
     }
 
     func own(_ code: String) async throws(Problem) -> WebResponse {
         let dataset: Dataset = try visit.own(code)
+        let figures = await described(code)?.summary?.figures
         let never: String = words.say("Not yet")
         let upkeep: [(term: String, value: String?)] = [
+            (words.say("Records"), figures.map { words.number($0.records) }),
+            (words.say("Last change"), figures?.changedAt.map(words.time)),
             (
                 words.say("Listed in the catalogue"),
                 (dataset.isListed ? words.say("yes") : words.say("no")).capitalisedFirst
@@ -41,8 +48,40 @@ struct DatasetPage {
                 words.say("Close it to everybody else for days that you announce. It opens again by itself.")),
         ]
         return try await page(
-            dataset, in: .datasets, "\(words.notice(dataset.pause))\(Markup.facts(facts(dataset) + upkeep))",
+            dataset, in: .datasets,
+            "\(recordButtons(dataset))\(words.notice(dataset.pause))\(Markup.facts(facts(dataset) + upkeep))",
             verbs: verbs)
+    }
+
+    /// The dataset as the steward's own rights show it; nil without any, or where the pages have no records.
+    private func described(_ code: String) async -> DatasetDescription? {
+        visit.frame.settings.records == nil ? nil : try? await visit.caller.freshView(code).description
+    }
+
+    private func opening(_ dataset: Dataset) -> HTML {
+        let link = visit.link(toDataset: dataset.code, of: dataset.owner) + "/records"
+        return Markup.button(words.say("Open the records"), link: link, style: "primary")
+    }
+
+    private func recordButtons(_ dataset: Dataset) -> HTML {
+        guard let access = visit.frame.settings.records else { return "" }
+        guard visit.agency.isClerk || !([dataset.key] + dataset.fields).contains(where: \.isPersonal) else {
+            return "<p class=\"soft\">\(words.noClerk)</p>\n"
+        }
+        let link = visit.link("/datasets/\(dataset.code)")
+        var buttons = [opening(dataset), Markup.button(words.say("Download for Excel"), link: link + "/records.xlsx")]
+        if access == .write { buttons.append(Markup.button(words.say("Update from a file"), link: link + "/update")) }
+        return "<p class=\"buttons\">\(buttons)</p>\n"
+    }
+
+    private func list(_ agreements: [SeenAgreement], about code: String) -> HTML {
+        guard !agreements.isEmpty else { return "" }
+        let button = Markup.button(words.say("Extend agreements"), link: visit.link("/datasets/\(code)/extend"))
+        let extending: HTML = agreements.contains(where: \.isExtendable) ? "<p class=\"buttons\">\(button)</p>" : ""
+        return """
+            <h2>\(words.say("Agreements")) <small>(\(String(agreements.count)))</small></h2>
+            \(extending)\(AgreementList(visit: visit).rows(of: agreements, dataset: code))
+            """
     }
 
     private func facts(_ dataset: Dataset) -> [(term: String, value: String?)] {
@@ -59,7 +98,7 @@ struct DatasetPage {
     private func page(
         _ dataset: Dataset, in section: Section, _ summary: HTML, verbs: [HTML] = []
     ) async throws(Problem) -> WebResponse {
-        let agreements: [HTML] = AgreementList(visit: visit).cards(try await visit.agreements(about: dataset.code))
+        let agreements = list(try await visit.agreements(about: dataset.code), about: dataset.code)
         return visit.page(
             dataset.name, trail: [words.crumb(section)],
             """
@@ -68,7 +107,7 @@ struct DatasetPage {
             <p>\(isolated: dataset.description(in: visit.language) ?? "")</p>
             \(summary)<h2>\(words.say("Fields"))</h2>
             \(words.fieldTable(key: dataset.key, dataset.fields))\
-            \(Markup.verbs(words.say("What you can do"), verbs))\(Markup.cards(words.say("Agreements"), agreements))
+            \(Markup.verbs(words.say("What you can do"), verbs))\(agreements)
             """)
     }
 }

@@ -106,11 +106,28 @@ struct HomePage {
             )
             found.append((pause.from, Markup.card(dataset.name, link: link, whom, facts: "\(words.period(of: pause))")))
         }
+        // All communes' agreements end on one day, and get one card.
+        let soon = agreements.filter {
+            $0.isExtendable && !$0.isOver && $0.until ?? .max <= visit.now + Self.horizonMilliseconds
+        }
+        let together = Dictionary(grouping: soon, by: \.dataset).filter { $0.value.count > 1 }
+        for (code, ending) in together.sorted(by: { $0.key < $1.key }) {
+            let first = ending.compactMap(\.until).min() ?? 0
+            let task = words.say("\(ending.count) agreements end soon. You can extend them together.")
+            let link = visit.link("/datasets/\(code)/extend")
+            found.append(
+                (
+                    first,
+                    Markup.card(
+                        ending[0].datasetName, link: link, task, facts: "\(words.say("Last day")): \(words.end(first))")
+                ))
+        }
         for agreement in agreements where !agreement.isOver && agreement.standing != .waiting {
             let isOwn: Bool = agreement.owner == visit.agency.code
             for case let pause? in [agreement.pause, isOwn ? nil : agreement.datasetPause] {
                 found.append((pause.from, list.card(agreement, facts: "\(words.period(of: pause))")))
             }
+            if agreement.isExtendable, together[agreement.dataset] != nil { continue }
             if let until = agreement.until, until <= visit.now + Self.horizonMilliseconds {
                 found.append((until, list.card(agreement, facts: "\(words.say("Last day")): \(words.end(until))")))
             }

@@ -15,7 +15,7 @@ struct Address: Sendable {
     private(set) var language: Language = .vietnamese
     /// Empty for the home page.
     private(set) var path: [String] = []
-    private var query: [RequestTarget.Parameter] = []
+    private(set) var query: [RequestTarget.Parameter] = []
 
     /// The home page, for a request whose target cannot be read.
     init(below base: String) { self.base = base }
@@ -35,6 +35,15 @@ struct Address: Sendable {
     /// Whether the path is a section, an object's code and a verb.
     var isForm: Bool { path.count == 3 && section != nil }
 
+    /// Whether the path is below a dataset, and that of its table, of a record, of a field's values or of a file.
+    var isRecords: Bool {
+        guard path.count >= 3, section == .catalogue || section == .datasets else { return false }
+        return ["record", "records", "values"].contains(path[2].prefix { $0 != "." })
+    }
+
+    /// Whether it is that of a dataset's page of this name.
+    func isOwn(_ name: String) -> Bool { section == .datasets && path.count == 3 && path[2] == name }
+
     func parameter(_ name: String) -> String? { query.first { $0.name == name }?.value }
 
     /// The link to a path that begins with a slash and is escaped already.
@@ -43,12 +52,14 @@ struct Address: Sendable {
         return base + token + (language ?? self.language).path + path
     }
 
+    /// The escaped path, as `link` takes it.
+    var page: String { "/" + path.map(PercentEncoding.encoded).joined(separator: "/") }
+
     /// The link to this page in the other language.
     var translation: String {
-        let kept: [String] = ["q", "month", "outcome"].compactMap { name in
+        let kept: [String] = ["q", "month", "outcome", "dataset", "file"].compactMap { name in
             parameter(name).map { "\(name)=\(PercentEncoding.encoded($0))" }
         }
-        let page: String = "/" + path.map(PercentEncoding.encoded).joined(separator: "/")
         return link(page, in: language.other) + (kept.isEmpty ? "" : "?" + kept.joined(separator: "&"))
     }
 }

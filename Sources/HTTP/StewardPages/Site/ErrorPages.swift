@@ -1,4 +1,6 @@
+import Core
 import HTTPGateway
+import JSON
 import NIOHTTP1
 import Reports
 import Wire
@@ -37,15 +39,32 @@ struct ErrorPages {
         return page(.forbidden, words.say("These pages are not set up safely"), text)
     }
 
-    func page(_ problem: Problem) -> WebResponse {
-        var response: WebResponse = explain(problem)
+    /// - Parameter token: the one that came with the request.
+    func page(_ problem: Problem, token: String? = nil) -> WebResponse {
+        var response: WebResponse = explain(problem, token: token)
         for header in problem.headers { response.headers.add(name: header.name, value: header.value) }
         if let seconds = problem.retryAfter { response.headers.add(name: "Retry-After", value: "\(seconds)") }
         response.closes = problem.closes
         return response
     }
 
-    private func explain(_ problem: Problem) -> WebResponse {
+    /// The likely cause if a refused token claims to last longer than an issuer allows by default. A node gives none.
+    private func lifetime(of token: String?) -> String {
+        let digits = Array(token?.utf8.split(separator: UInt8(ascii: ".")).dropFirst().first ?? ""[...].utf8)
+        guard let claims = Base64.decode(digits.span),
+            let end = (try? JSONReader.document(claims, file: ""))?["exp"]?.int,
+            end > WallClock.now() / 1_000 + 3_600 + Limits.tokenLeewaySeconds
+        else { return "" }
+        let seconds = end - WallClock.now() / 1_000
+        return " "
+            + words.say(
+                """
+                For the data centre: this token lasts another \(seconds) s, and is refused unless the issuer's \
+                maxLifetime allows that.
+                """)
+    }
+
+    private func explain(_ problem: Problem, token: String?) -> WebResponse {
         let status: HTTPResponseStatus = problem.status
         switch status {
         case _ where problem.number == ErrorCode.unsupported.rawValue:
@@ -59,26 +78,33 @@ struct ErrorPages {
         case .unauthorized:
             return page(
                 status, words.say("You are not signed in"),
-                words.say("Sign out and sign in again. If that fails, ask the data centre to register your account."))
+                words.say("Sign out and sign in again. If that fails, ask the data centre to register your account.")
+                    + lifetime(of: token))
         case .notFound, .forbidden:
             return page(
                 .notFound, words.say("Page not found"),
                 words.say("The address is wrong, or the page is not for your agency."))
         default:
-            let isEnglish: Bool = words.language == .english
-            let cause: String =
-                isEnglish ? problem.detail ?? problem.title : problem.detailVietnamese ?? problem.titleVietnamese
             let advice: String =
                 problem.retryAfter != nil
                 ? words.say("Please try again in some minutes.")
                 : words.say("Go back and try again. If that fails, give the data centre this message.")
             return page(
-                status, words.say("This did not work"), "\(cause.capitalisedFirst) (KHO-\(problem.number)). \(advice)")
+                status, words.say("This did not work"), "\(words.cause(problem)) \(advice)")
         }
     }
 
-    private func page(_ status: HTTPResponseStatus, _ title: String, _ text: String) -> WebResponse {
+    func page(_ status: HTTPResponseStatus, _ title: String, _ text: String) -> WebResponse {
         let home: HTML = "<p><a href=\"\(frame.address.link("/"))\">\(words.say("Home"))</a></p>"
         return frame.page(title, status: status, "<h1>\(title)</h1>\n<p>\(text)</p>\n\(home)")
+    }
+}
+
+extension Words {
+    /// The problem as a sentence, with its number for the data centre.
+    func cause(_ problem: Problem) -> String {
+        let text =
+            language == .english ? problem.detail ?? problem.title : problem.detailVietnamese ?? problem.titleVietnamese
+        return "\(text.capitalisedFirst) (KHO-\(problem.number))."
     }
 }

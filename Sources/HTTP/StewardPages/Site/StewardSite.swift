@@ -9,8 +9,9 @@ package struct StewardSite: Responder {
     private let site: Site
     private let base: BasePath
     private let tokenHeader: String?
-    /// Lends its callers, log and metrics. It is never asked for an answer, so this instance has no `/v1`.
+    /// Lends its callers, files, log and metrics. It is never given a request's address, so this instance has no `/v1`.
     private let service: WebService
+    private let waiting: WaitingFiles = WaitingFiles()
 
     /// Unlike the open data pages, these have no `form-action`, with which Chromium would block the redirect of an
     /// expired session to the sign-in, and not `no-referrer`, which would make a form's `Origin` null.
@@ -34,43 +35,56 @@ package struct StewardSite: Responder {
     package func respond(to request: WebRequest) async -> WebResponse {
         let target: RequestTarget = base.local(request.target)
         if target.path == ["style.css"] {
-            return Self.protected(WebResponse(type: "text/css; charset=utf-8", bytes: Array(StewardStyle.css.utf8)))
+            return protected(
+                WebResponse(type: "text/css; charset=utf-8", bytes: Array((StewardStyle.css + site.brand.css).utf8)))
         }
+        if target.path == [Brand.emblemName], let emblem = site.brand.emblemResponse { return emblem }
         let address = Address(target, below: base.text, hasToken: settings.hasTokenInPath)
-        return Self.protected(await answer(request, Frame(site: site, settings: settings, address: address)))
+        let response = await answer(request, Frame(site: site, settings: settings, address: address))
+        await service.uploads.discard(request)
+        return protected(response)
+    }
+
+    package func readsBody(of head: HTTPRequestHead) -> Bool {
+        guard head.method == .POST, settings.records == .write, let target = try? RequestTarget(head.uri) else {
+            return false
+        }
+        return Address(base.local(target), below: base.text, hasToken: settings.hasTokenInPath).isOwn("upload")
     }
 
     package func refuse(_ problem: Problem) -> WebResponse {
         let frame = Frame(site: site, settings: settings, address: Address(below: base.text))
-        return Self.protected(ErrorPages(frame: frame).page(problem))
+        return protected(ErrorPages(frame: frame).page(problem))
     }
 
     package func ended(_ answer: EndedAnswer) { service.ended(answer) }
 
-    private static func protected(_ response: WebResponse) -> WebResponse {
+    private func protected(_ response: WebResponse) -> WebResponse {
         var response: WebResponse = response
-        for header in headers { response.headers.replaceOrAdd(name: header.name, value: header.value) }
-        return response
+        for header in Self.headers { response.headers.replaceOrAdd(name: header.name, value: header.value) }
+        return site.brand.allowingEmblem(in: response)
     }
 
     /// Refuses forms of other sites, and signs the caller in.
     private func answer(_ request: WebRequest, _ frame: Frame) async -> WebResponse {
         let errors = ErrorPages(frame: frame)
-        let methods: [HTTPMethod] = frame.address.isForm ? [.GET, .HEAD, .POST] : [.GET, .HEAD]
+        let takesPosts = frame.address.isForm || frame.address.isRecords && settings.records != nil
+        let methods: [HTTPMethod] = takesPosts ? [.GET, .HEAD, .POST] : [.GET, .HEAD]
         guard methods.contains(request.method) else { return errors.page(.method(allowed: methods)) }
         guard request.method != .POST || isSameOrigin(request.headers) else { return errors.otherSite }
         guard request.body.readableBytes <= Limits.stewardFormBytes else { return errors.page(Problem(.tooLarge)) }
+        var token: String? = frame.address.token
         do throws(Problem) {
-            var token: String? = frame.address.token
             if let tokenHeader { token = try service.callers.token(in: request.headers, tokenHeader) }
             guard let token else { throw .tokenRefused }
             let caller: Caller = try await service.callers.caller(token: token)
             let permit: ConcurrencyPermit = try caller.load.request()
             var response: WebResponse = try await answer(request, frame, caller)
-            (response.note.principal, response.permit) = (caller.principal, permit)
+            (response.note.principal, response.permit) = (caller.principal, response.permit ?? permit)
             return response
         } catch {
-            return error.status == .forbidden ? errors.noSteward : errors.page(await service.blamed(error))
+            return error.status == .forbidden
+                ? errors.noSteward : errors.page(await service.blamed(error), token: token)
         }
     }
 
@@ -87,6 +101,10 @@ package struct StewardSite: Responder {
         if let gateway = agency.otherGateway { return ErrorPages(frame: frame).sharedIssuer(with: gateway) }
         let visit = Visit(caller: caller, agency: agency, frame: frame)
         do throws(Problem) {
+            if frame.address.isRecords { return try await RecordsPage(visit, request, service).answer() }
+            if UpdateFlow.pages.contains(where: frame.address.isOwn) {
+                return try await UpdateFlow(visit, service.uploads, waiting).answer(request)
+            }
             return try await page(visit, body: request.method == .POST ? Array(request.body.readableBytesView) : nil)
         } catch { return ErrorPages(frame: visit.frame).page(await service.blamed(error)) }
     }

@@ -53,6 +53,8 @@ extension Catalogue {
     package func expectSubject(of change: CatalogueChange) throws(CatalogueError) {
         guard change.verb == .apply, let code = change.document.code("code") else { return }
         func lacks(_ members: String...) -> Bool { members.allSatisfy { change.document[$0] == nil } }
+        // The state machine of a lower level can only call it an unknown member.
+        if change.kind == .principal, !lacks("clerk"), !level.knowsClerks { throw .needs(.five, at: "clerk") }
         let message: String
         if change.kind == .dataset, lacks("owner", "fields"), dataset(code: code) == nil {
             message =

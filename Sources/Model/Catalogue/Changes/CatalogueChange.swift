@@ -172,6 +172,7 @@ extension Catalogue {
         if document["identities"] != nil, !level.knowsIssuers { throw Self.issuersUnknown(path: "identities") }
         try expectStewardship(for: document["steward"], at: "steward", of: "principals")
         let members = ["code", "agency", "role", "name", "attributes", "active"] + (level.knowsStewardship ? ["steward"] : [])
+            + (level.knowsClerks ? ["clerk"] : [])
         let reader = try DocumentReader(document, level: level, allowed: level.knowsIssuers ? members + ["identities"] : members)
         let code = try reader.code("code")
         let agency = try agency(reader, "agency")
@@ -197,9 +198,13 @@ extension Catalogue {
         let active = try reader.bool("active", default: true)
         let steward = try reader.bool("steward", default: false)
         guard !steward || role == .consumer else { throw CatalogueError(path: "steward", message: "only a consumer can be a steward") }
+        let clerk = try reader.bool("clerk", default: false)
+        // The mark goes with the post, so that it never holds up a dismissal.
+        guard !clerk || steward || old?.clerk == true || document["steward"] == false else { throw CatalogueError(path: "clerk", message: "only a steward can be a clerk") }
         let principal = Principal(
             id: PrincipalID(try freshID(keeping: old?.id.rawValue, principals.count)), code: code, agency: agency.id, role: role, name: name,
-            attributes: attributes, active: active, identities: try identities(reader, role: role, old: old), steward: steward)
+            attributes: attributes, active: active, identities: try identities(reader, role: role, old: old), steward: steward,
+            clerk: clerk && steward)
         let result = try result(principal, replacing: old, code: "\(agency.code)/\(code)")
         put(principal)
         return result

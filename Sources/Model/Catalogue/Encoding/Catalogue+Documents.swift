@@ -15,6 +15,7 @@ extension Catalogue {
         var members = first.members ?? []
         // A cluster of the first level does not know these members.
         if principal.steward { members.append(.init("steward", true)) }
+        if principal.clerk { members.append(.init("clerk", true)) }
         guard !principal.identities.isEmpty else { return .object(members) }
         let identities = principal.identities.map { Document.Member(issuer($0.issuer)?.code ?? "", .string($0.value)) }
         return .object(members + [.init("identities", .object(identities))])

@@ -11,7 +11,7 @@ protocol CatalogueObject: Equatable {
 }
 
 // An object's bytes in the store. Each begins with a format byte, 1; a dataset whose keys are not public has 2, one with
-// something about it 3, one with tagged members 4, a principal with identities 2, a steward 3, and an agreement
+// something about it 3, one with tagged members 4, a principal with identities 2, a steward 3, a clerk 4, and an agreement
 // with tagged members 2. Strings have a length of 2 bytes, texts of 4.
 
 extension Agency: CatalogueObject {
@@ -42,7 +42,7 @@ extension Principal: CatalogueObject {
     func encoded() -> [UInt8] {
         var out = ByteWriter()
         // States of the first level have no identities, and are read by builds that know none.
-        out.write(UInt8(steward ? 3 : identities.isEmpty ? 1 : 2))
+        out.write(UInt8(clerk ? 4 : steward ? 3 : identities.isEmpty ? 1 : 2))
         out.write(id.rawValue)
         out.write(agency.rawValue)
         out.write16(role.rawValue)
@@ -66,7 +66,7 @@ extension Principal: CatalogueObject {
     init(decoding bytes: [UInt8]) throws(DecodingError) {
         self = try bytes.reading { reader throws(DecodingError) in
             let format = try reader.readUInt8()
-            guard (1...3).contains(format) else { throw .invalid(at: 0, "unknown format of an object") }
+            guard (1...4).contains(format) else { throw .invalid(at: 0, "unknown format of an object") }
             let id = PrincipalID(try reader.readUInt32())
             let agency = AgencyID(try reader.readUInt32())
             let role: Role = try reader.readName()
@@ -80,14 +80,14 @@ extension Principal: CatalogueObject {
             var identities: [Identity] = []
             if format > 1 {
                 let count = try reader.readUInt8()
-                guard count > 0 || format == 3 else { throw .invalid(at: reader.position - 1, "identities are at least one") }
+                guard count > 0 || format >= 3 else { throw .invalid(at: reader.position - 1, "identities are at least one") }
                 for _ in 0..<count {
                     identities.append(Identity(issuer: IssuerID(try reader.readUInt32()), value: try reader.readString16()))
                 }
             }
             return Principal(
                 id: id, code: code, agency: agency, role: role, name: name, attributes: attributes, active: active, identities: identities,
-                steward: format == 3)
+                steward: format >= 3, clerk: format == 4)
         }
     }
 }
@@ -284,7 +284,7 @@ extension Agreement: CatalogueObject {
     }
 
     /// The tagged members in which format 2 ends.
-    private enum Tag: UInt8 { case starBound = 1, recordsADay, reference, proposed, decided, suspended, pauses, ownersDecision, pastReferences, answered, ownersWord }
+    private enum Tag: UInt8 { case starBound = 1, recordsADay, reference, proposed, decided, suspended, pauses, ownersDecision, pastReferences, answered, ownersWord, extended, shortening }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
         var members: [(tag: Tag, value: [UInt8])] = []
@@ -303,6 +303,8 @@ extension Agreement: CatalogueObject {
         }
         if let answered { members.append((.answered, answered.encoded())) }
         if let ownersWord { members.append((.ownersWord, [ownersWord.rawValue])) }
+        if let extended { members.append((.extended, extended.encoded())) }
+        if let notedShortening { members.append((.shortening, [notedShortening.rawValue])) }
         return members
     }
 
@@ -324,6 +326,10 @@ extension Agreement: CatalogueObject {
             case .ownersWord:
                 guard value.count == 1, let word = OwnersWord(rawValue: value[0]) else { throw .invalid(at: reader.position, "unknown word of the owner") }
                 ownersWord = word
+            case .extended: extended = try Stamp(decoding: value)
+            case .shortening:
+                guard value.count == 1, let noted = Shortening(rawValue: value[0]) else { throw .invalid(at: reader.position, "unknown name") }
+                notedShortening = noted
             case .ownersDecision:
                 guard value.isEmpty else { throw .invalid(at: reader.position, "the owner's decision has no value") }
                 isOwnersDecision = true

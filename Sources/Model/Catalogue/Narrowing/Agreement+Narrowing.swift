@@ -29,6 +29,7 @@ extension Catalogue {
         if new != old, end.isOwnersDecision { new.rememberLetters(of: end) }
         // An old file must not widen what the owner has decided, nor its `*` grant what was taken away.
         if end.isOwnersDecision { new.isOwnersDecision = true }
+        if level.extendsTerms, end.shortening > new.shortening { new.notedShortening = end.shortening }
         if old.starBound == 0, end.starBound != 0 { new.starBound = dataset.nextField }
         return new
     }

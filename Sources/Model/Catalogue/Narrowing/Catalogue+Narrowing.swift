@@ -53,6 +53,7 @@ extension Catalogue {
         }
         new.active = old.active && end.active
         new.steward = old.steward && end.steward
+        new.clerk = old.clerk && end.clerk
         // A condition on a missing attribute holds for no record, so a new attribute is a grant.
         new.attributes = old.attributes.compactMap { own in end.attributes.first { $0.name == own.name } }
         new.identities = old.identities.filter { own in

@@ -9,6 +9,7 @@ extension Catalogue {
         if let old { try agreement.rememberReference(of: old) }
         agreement.noteLetter(since: old)
         if let acting { agreement.stamp(replacing: old, acting) }
+        if let old, level.extendsTerms { agreement.noteTerm(replacing: old, byAdministrator: true) }
         var result = try result(agreement, replacing: old, code: agreement.code)
         if document["fields"] == "*", agreement.state != .revoked, let dataset = dataset(agreement.dataset) {
             result.notes = Self.notes(onStarOf: agreement, dataset.schema)

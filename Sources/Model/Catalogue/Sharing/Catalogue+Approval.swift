@@ -35,6 +35,7 @@ extension Catalogue {
         }
         // The file that proposed it still has the wider terms.
         if isNarrowed { new.isOwnersDecision = true }
+        if level.extendsTerms { new.noteTerm(replacing: old, byAdministrator: !actor.isSteward) }
         return new
     }
 
@@ -153,6 +154,9 @@ extension Condition {
         let added = other.parts.filter { !known.contains(Condition($0).encoded()) }
         return added.isEmpty ? self : Condition(.and(parts + added))
     }
+
+    /// Whether it has every part of the other one, and so holds for no further record.
+    package func includes(_ other: Condition) -> Bool { and(other).encoded() == encoded() }
 
     private var parts: [Node] { if case let .and(nodes) = root { nodes } else { [root] } }
 }

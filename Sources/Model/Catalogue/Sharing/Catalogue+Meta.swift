@@ -10,11 +10,11 @@ extension Dataset {
 }
 
 extension Agreement {
-    /// The agreement's `{proposed?, decided?, suspended?, pause?}`; nil where it has none of them.
+    /// The agreement's `{proposed?, decided?, suspended?, extended?, pause?}`; nil where it has none of them.
     package var meta: Document? {
         .meta([
             ("proposed", proposed?.document), ("decided", decided?.document), ("suspended", suspended?.document),
-            ("pause", pauses.last?.document),
+            ("extended", extended?.document), ("pause", pauses.last?.document),
         ])
     }
 }

@@ -13,15 +13,16 @@ extension Catalogue {
             throw .denied
         }
         let actor = CommandActor(principal: principal, path: path(of: id), time: time, endUser: command.endUser)
-        let found: CatalogueResult?
-        do throws(CatalogueError) { found = try carryOut(command, actor) } catch { throw .refused(error) }
-        guard let result = found else { throw .denied }
-        if result.effect != .unchanged { changed(at: index) }
+        let results: [CatalogueResult]
+        do throws(CatalogueError) { results = try carryOut(command, actor) } catch { throw .refused(error) }
+        guard let result = results.first else { throw .denied }
+        if results.contains(where: { $0.effect != .unchanged }) { changed(at: index) }
         var members = result.summary.members ?? []
         if result.kind == .agreement, let state = agreement(code: result.code)?.state {
             members.append(.init("state", .string(state.rawValue)))
         }
-        return StewardCommandResult(results: [result], answer: .object(members))
+        if results.count > 1 { members.append(.init("also", .array(results.dropFirst().map(\.summary)))) }
+        return StewardCommandResult(results: results, answer: .object(members))
     }
 
     /// The agency that an agreement is with.
@@ -32,18 +33,19 @@ extension Catalogue {
         }
     }
 
-    /// Carries out the command; nil if the actor is denied.
+    /// Carries out the command. There is no result if the actor is denied.
     private mutating func carryOut(_ command: StewardCommand, _ actor: CommandActor) throws(CatalogueError)
-        -> CatalogueResult?
+        -> [CatalogueResult]
     {
         try expectAcceptable(command)
         let allowed: [String] = command.verb.allowedMembers(forAdministrator: !actor.isSteward, at: level).map(
             \.rawValue)
         let reader = try DocumentReader(command.document, level: level, allowed: allowed)
         switch command.verb {
-        case .propose: return try propose(reader, actor)
+        case .propose: return try propose(reader, actor).map { [$0] } ?? []
+        case .extend: return try extend(reader, actor)
         case .pauseDataset, .review, .confirm:
-            guard let old = try ownDataset(code: try reader.text("code"), actor) else { return nil }
+            guard let old = try ownDataset(code: try reader.text("code"), actor) else { return [] }
             var new = old
             switch command.verb {
             case .review: new.reviewed = actor.stamp(.review, reason: try reader.reason())
@@ -53,11 +55,11 @@ extension Catalogue {
             var result = try result(new, replacing: old, code: old.code)
             result.notes = new.pauses.notes(replacing: old.pauses, at: actor.time)
             put(new)
-            return result
+            return [result]
         case .withdraw, .approve, .refuse, .suspend, .revoke, .pauseAgreement:
             let code = try reader.text("code")
             guard let old = try ownAgreement(code: code, asConsumer: command.verb == .withdraw, actor) else {
-                return nil
+                return []
             }
             let new: Agreement
             switch command.verb {
@@ -71,15 +73,13 @@ extension Catalogue {
             var result = try result(new, replacing: old, code: old.code)
             result.notes = new.pauses.notes(replacing: old.pauses, at: actor.time)
             put(new)
-            return result
+            return [result]
         }
     }
 
     private func expectAcceptable(_ command: StewardCommand) throws(CatalogueError) {
-        guard level.knowsStewardship else {
-            throw CatalogueError(
-                path: "", message: "this needs level \(Level.three); kho cluster upgrade raises the level")
-        }
+        guard command.verb != .extend || level.extendsTerms else { throw .needs(.five) }
+        guard level.knowsStewardship else { throw .needs(.three) }
         if let expected = command.policyIndex, expected != policyIndex || !level.guardsDecisions {
             throw CatalogueError(path: StewardCommand.overtakenPath, message: "the catalogue has changed meanwhile")
         }
@@ -104,7 +104,7 @@ extension Catalogue {
     }
 
     /// The agreement; nil unless the actor acts for the dataset's owner, or for the consumer.
-    private func ownAgreement(code: String, asConsumer: Bool, _ actor: CommandActor) throws(CatalogueError)
+    func ownAgreement(code: String, asConsumer: Bool, _ actor: CommandActor) throws(CatalogueError)
         -> Agreement?
     {
         guard actor.isSteward else { return try existingAgreement(code: code) }
@@ -120,6 +120,12 @@ extension Catalogue {
         if let agreement = agreement(code: code) { return agreement }
         let hint = wasDeleted(.agreement, code) ? "" : NearestName.hint(code, among: agreements.map(\.code))
         throw CatalogueError(path: "code", message: "no such agreement\(hint)")
+    }
+}
+
+extension CatalogueError {
+    static func needs(_ level: Level, at path: String = "") -> CatalogueError {
+        CatalogueError(path: path, message: "this needs level \(level); kho cluster upgrade raises the level")
     }
 }
 

@@ -4,7 +4,7 @@ import Records
 /// Who used a verb on an object, when and why. No document sets or removes one.
 package struct Stamp: Equatable, Sendable {
     package enum Act: String, Sendable, CaseIterable {
-        case propose, withdraw, approve, refuse, suspend, revoke, review, confirm, pause
+        case propose, withdraw, approve, refuse, suspend, revoke, review, confirm, pause, extend
     }
 
     package var act: Act

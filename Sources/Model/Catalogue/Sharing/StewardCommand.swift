@@ -1,7 +1,7 @@
 import Core
 import Records
 
-/// A verb of a steward or an administrator on one agreement or dataset, as it is in the log.
+/// A verb of a steward or an administrator on agreements or a dataset, as it is in the log.
 package struct StewardCommand: Equatable, Sendable {
     package var verb: StewardVerb
     /// The request, of at most `Limits.actBytes`.
@@ -56,9 +56,9 @@ package enum StewardCommandError: Error, Equatable, Sendable {
 
 /// What a command did.
 package struct StewardCommandResult: Equatable, Sendable {
-    /// The one result, for the object that the command names.
+    /// A result for each object that the command names.
     package var results: [CatalogueResult]
-    /// The answer: `{kind, code, effect, warnings?}`, and an agreement's `state`.
+    /// The answer: `{kind, code, effect, warnings?}`, and an agreement's `state`. `also` has those of further objects.
     package var answer: Document
 
     package var isUnchanged: Bool { results.allSatisfy { $0.effect == .unchanged } }

@@ -80,26 +80,11 @@ extension AdminService {
         }
         line += [("outcome", .string(outcome)), ("index", answer["index"] ?? .null), ("remote", .string(remote))]
         line.append(("clusterID", runtime.identity.place.map { .string($0.cluster.description) } ?? .null))
-        for part in Self.parts(of: terms) {
+        for part in AuditFile.parts(of: terms) {
             try await runtime.audit.writeDurably(
                 "administration", line + (part.isEmpty ? [] : [("terms", .array(part))]))
             line.removeAll { $0.0 == "changes" }
         }
-    }
-
-    /// Bytes of terms in one line: a quarter of the longest line that is read.
-    private static let termsBytesMax: Int = 64 << 10
-
-    /// Divides the terms of a large file among several lines. Returns at least one part.
-    private static func parts(of terms: [Document]) -> [[Document]] {
-        var (parts, bytes): ([[Document]], Int) = ([[]], 0)
-        for object in terms {
-            let size: Int = object.encoded().count
-            if bytes > 0, bytes + size > termsBytesMax { (parts, bytes) = (parts + [[]], 0) }
-            parts[parts.count - 1].append(object)
-            bytes += size
-        }
-        return parts
     }
 
     /// Approving and revoking are one method, and so are draining and resuming, and the two ends of a backup.

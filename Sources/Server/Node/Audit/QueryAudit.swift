@@ -34,8 +34,10 @@ final class QueryAudit: Sendable {
     /// catalogue always gets a line of its own.
     func takeDurably(_ event: QueryEvent) async -> Bool {
         guard event.isChange || count(event) else { return true }
-        let (name, members) = event.line
-        return (try? await audit.writeDurably(name, members)) != nil
+        for (name, members) in event.parts.map(\.line) {
+            guard (try? await audit.writeDurably(name, members)) != nil else { return false }
+        }
+        return true
     }
 
     /// Whether the event is to be a line now.
@@ -84,6 +86,15 @@ extension QueryEvent {
     }
 
     fileprivate var isChange: Bool { if case .stewardship(let line) = self { line.index != nil } else { false } }
+
+    /// The event in pieces that each fit into a line.
+    fileprivate var parts: [QueryEvent] {
+        guard case .stewardship(var line) = self else { return [self] }
+        return AuditFile.parts(of: line.terms).map { terms in
+            line.terms = terms
+            return .stewardship(line)
+        }
+    }
 
     /// The line's members. They are those of an `administration` line, so that `AuditAct` reads both.
     private static func members(of line: StewardLine) -> [(String, Document)] {

@@ -295,3 +295,20 @@ package final class AuditFile: Sendable {
         }
     }
 }
+
+extension AuditFile {
+    /// Bytes of terms in one line: a quarter of the longest line that is read.
+    private static let termsBytesMax: Int = 64 << 10
+
+    /// Divides the terms of a large change among several lines. Returns at least one part.
+    package static func parts(of terms: [Document]) -> [[Document]] {
+        var (parts, bytes): ([[Document]], Int) = ([[]], 0)
+        for object in terms {
+            let size = object.encoded().count
+            if bytes > 0, bytes + size > termsBytesMax { (parts, bytes) = (parts + [[]], 0) }
+            parts[parts.count - 1].append(object)
+            bytes += size
+        }
+        return parts
+    }
+}

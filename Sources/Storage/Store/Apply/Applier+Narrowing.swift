@@ -11,7 +11,7 @@ extension Applier {
             time: state.time)
         var changed = catalogue
         guard !changed.narrow(to: later, at: entry.index).isEmpty else { return false }
-        // Pauses, limits and stamps need level 3, and revoked certificates level 2. Level 4 has added no right.
+        // Pauses, limits and stamps need level 3, and revoked certificates level 2. Later levels take no right away.
         try raiseLevel(to: min(later.level, .three), at: entry, &transaction)
         changed = catalogue
         let results = changed.narrow(to: later, at: entry.index)

@@ -46,7 +46,9 @@ private enum Additions {
         case .dataset: return compare({ $0.dataset(code: code) }, extends)
         case .issuer: return compare({ $0.issuer(code: code) }) { !$0.active && $1.active }
         case .principal:
-            return compare({ $0.principal(path: code) }) { !$0.active && $1.active || !$0.steward && $1.steward }
+            return compare({ $0.principal(path: code) }) {
+                !$0.active && $1.active || !$0.steward && $1.steward || !$0.clerk && $1.clerk
+            }
         case .agency, .revocation, .rules: return false
         }
     }

@@ -90,6 +90,11 @@ package struct ApprovalNotes {
         case .otherRightsHaveNoLimit: "the daily limit does not count what the consumer reads by its other rights"
         case .selfOpening(let fields, let code):
             "by writing \(list(fields)), the consumer can make agreement \(code) show further records"
+        case .beyond(let code, .records): "the last agreement, \(code), had a condition that this one lacks"
+        case .beyond(let code, .fields(let names)), .beyond(let code, .actions(let names)):
+            "the last agreement, \(code), did not give: \(list(names))"
+        case .beyond(let code, .recordsADay): "the last agreement, \(code), had a lower daily limit"
+        case .beyond(let code, .systems): "the last agreement, \(code), was for one system alone"
         case .termIsOver: "its term is over, so it grants nothing"
         case .paused: "an approval ends no pause; pause --cancel does"
         }

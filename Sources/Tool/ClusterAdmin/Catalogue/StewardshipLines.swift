@@ -11,7 +11,7 @@ struct StewardshipLines {
     private static let acts = [
         "propose": "proposed on", "withdraw": "withdrawn on", "approve": "approved on", "refuse": "refused on",
         "suspend": "suspended on", "revoke": "revoked on", "review": "reviewed on", "confirm": "confirmed on",
-        "pause": "announced on",
+        "pause": "announced on", "extend": "extended on",
     ]
 
     /// The terms of an agreement, and then its history.

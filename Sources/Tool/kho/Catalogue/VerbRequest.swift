@@ -45,8 +45,9 @@ struct VerbRequest {
                 remedy: "the same command without --reference")
         }
         return try await Self.each(of: codes, output) { code throws(CommandError) in
-            let target: Message = "\(words: verb.subject.rawValue) \(code)"
             let body: Document = .object([.init("code", .string(code))] + members)
+            let named = ([code] + (body["also"]?.array ?? []).compactMap(\.string)).joined(separator: " ")
+            let target: Message = "\(words: verb.subject.rawValue) \(named)"
             return try await port.use(verb, body, isDryRun: isDryRun, target: target) {
                 CommandError(refusal: $0, of: target)
             }
@@ -61,7 +62,9 @@ struct VerbRequest {
         var answers: [Document] = []
         var isDryRun: Bool { answers.first?["dryRun"] == true }
         defer {
-            if !answers.isEmpty { output.print(CatalogueReports.applied(answers)) }
+            if !answers.isEmpty {
+                output.print(CatalogueReports.applied(answers.flatMap { [$0] + ($0["also"]?.array ?? []) }))
+            }
             if isDryRun { StandardStreams.note("nothing was changed") }
         }
         for subject in subjects {
@@ -83,7 +86,7 @@ extension CommandError {
         self.init(error, target: target)
         let (member, detail) = (error.path.prefix { $0 != "[" }, Message.relayed(error.detail))
         let option = member == "recordsADay" ? "--records-a-day" : "--" + member
-        message = member == "code" ? detail : "\(option): \(detail)"
+        message = member == "code" || member == "also" ? detail : "\(option): \(detail)"
         if member == "seen" { remedy = "the same command with --dry-run in place of --seen" }
         if member == "where" { remedy = "write a text in single quotes, as in \("--where \"commune = 'tan-yen'\"")" }
     }

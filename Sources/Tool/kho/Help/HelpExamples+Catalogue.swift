@@ -19,6 +19,7 @@ extension HelpExamples {
         """,
         "agreement refuse": "kho agreement refuse tt-2026-015 --reason 'The purpose is too wide'",
         "agreement suspend": "kho agreement suspend shops-for-reader --reason 'Under review'",
+        "agreement extend": "kho agreement extend tt-2026-017 tt-2026-018 --until 2099-12-31 --reference 12/CV",
         "agreement pause": #"""
         day=$(date -d '+30 days' +%F)
         kho agreement pause shops-for-reader --from $day --until $day --reason Maintenance

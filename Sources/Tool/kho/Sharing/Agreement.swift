@@ -14,7 +14,7 @@ struct AgreementCommand: ParsableCommand {
             "A steward can use all of these commands but delete, for its agency and with its own certificate.",
         subcommands: [
             List.self, Show.self, ApplyObjects<AgreementNoun>.self, Propose.self, Withdraw.self, Approve.self,
-            Refuse.self, Suspend.self, Pause.self, Revoke.self, DeleteObject<AgreementNoun>.self,
+            Refuse.self, Suspend.self, Extend.self, Pause.self, Revoke.self, DeleteObject<AgreementNoun>.self,
         ])
 
     /// `kho agreement list`

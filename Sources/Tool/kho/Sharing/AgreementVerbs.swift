@@ -6,7 +6,7 @@ import Console
 import KhoClient
 import Localization
 
-// What is done with one agreement, by a steward or an administrator.
+// What is done with agreements, by a steward or an administrator.
 extension AgreementCommand {
     /// `kho agreement withdraw`
     struct Withdraw: AsyncParsableCommand {
@@ -84,6 +84,30 @@ extension AgreementCommand {
         @OptionGroup var state: State
 
         func run() async throws { try await state.set(.suspend, VerbRequest(.suspend)) }
+    }
+
+    /// `kho agreement extend`
+    struct Extend: AsyncParsableCommand {
+        static let configuration: CommandConfiguration = CommandConfiguration(
+            abstract: "Move the last day of agreements. Their other terms stay.",
+            discussion: """
+                Extends all of the agreements or none, up to 90 days after their last day. Suspensions and pauses \
+                stay. An administrator needs the owner's letter.
+                """)
+        @Argument(help: "Agreement codes.") var codes: [String]
+        @Option(help: ArgumentHelp("The new last day in Vietnam, such as 2028-12-31.", valueName: "day"))
+        var until: String
+        @OptionGroup var why: ReasonOption
+        @OptionGroup var letter: ReferenceOption
+        @OptionGroup var preview: PreviewOption
+        @OptionGroup var cluster: ClusterOptions
+        @OptionGroup var output: OutputOptions
+
+        func run() async throws {
+            try await VerbRequest(.extend).with(.until, moment: until).with(.reason, text: why.reason)
+                .with(.reference, text: letter.reference).with(.also, .array(codes.dropFirst().map { .string($0) }))
+                .use(on: [codes[0]], isDryRun: preview.dryRun, try cluster.stewardPort(), output)
+        }
     }
 
     /// `kho agreement pause`

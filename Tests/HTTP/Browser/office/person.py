@@ -7,7 +7,8 @@ from selenium.webdriver.common.keys import Keys
 # The least number of Tabs from the focus to an element; negative if it comes earlier.
 DISTANCE = """
 const ends = [document.activeElement, arguments[0]], stop = 'a, button, select, textarea, [type=checkbox]:enabled';
-const stops = Array.from(document.querySelectorAll('*')).filter(each => ends.includes(each) || each.matches(stop));
+const stops = Array.from(document.querySelectorAll('*'))
+    .filter(each => ends.includes(each) || each.matches(stop) && each.checkVisibility());
 return stops.indexOf(ends[1]) - stops.indexOf(ends[0]);
 """
 

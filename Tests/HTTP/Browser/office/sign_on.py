@@ -26,7 +26,9 @@ def from_manual(language: str, replacements: dict[str, str]) -> str:
 class SignOn:
     """The issuer `code`, whose tokens last `seconds`, and the pages behind it. `names` are its users by `sub`."""
 
-    def __init__(self, rig: Rig, node: int, code: str, names: dict[str, str], seconds: int = 3600) -> None:
+    def __init__(
+        self, rig: Rig, node: int, code: str, names: dict[str, str], seconds: int = 3600, tables: str = ""
+    ) -> None:
         provider, proxy, pages, monitor = (rig.ports() for _ in range(4))
         self.url = f"https://127.0.0.1:{proxy}"
         # Another host name makes it another site, as far as cookies go.
@@ -54,7 +56,7 @@ class SignOn:
         rig.kho("apply", "-f", "-", stdin=from_manual("yaml", ours) + textwrap.indent(key, " " * 8))
         gateway = f"--role gateway --agency so-khcn --system {code} --name {code} --dir kho-data/certificates"
         rig.kho("cert", "client", *gateway.split())
-        (rig.folder / f"kho-data/{code}.toml").write_text(from_manual("toml", ours))
+        (rig.folder / f"kho-data/{code}.toml").write_text(from_manual("toml", ours) + tables)
         rig.serve(f"{code}-pages", pages, "kho-http", "--config", f"kho-data/{code}.toml")
 
         certify = f"openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=127.0.0.1 -keyout {code}.key -out {code}.crt"
@@ -62,6 +64,7 @@ class SignOn:
         lines = [f"LoadModule {name}_module /usr/lib/apache2/modules/mod_{name}.so" for name in MODULES.split()]
         lines += [f"Listen 127.0.0.1:{proxy}", "ServerName 127.0.0.1", "User www-data", "Group www-data"]
         lines += [f"PidFile {code}.pid", "DefaultRuntimeDir .", f"ErrorLog {code}-apache.log"]
+        lines.append(f'CustomLog {code}-access.log "%r %>s %{{Referer}}i"')
         (rig.folder / f"{code}.conf").write_text("\n".join([*lines, from_manual("apache", ours)]))
         rig.serve(f"{code}-apache", proxy, "apache2", "-d", str(rig.folder), "-f", f"{code}.conf", "-DFOREGROUND")
 

@@ -29,6 +29,9 @@ struct ApprovalCheck {
         for text in warnings.map({ sentence($0, reaches) }) {
             parts.append("<p class=\"notice\"><b>\(words.say("Warning:"))</b> \(text)</p>\n")
         }
+        for (field, spelling) in await records.spellings(missedBy: after.condition) {
+            parts.append(Markup.warning(words.say("Records whose \(field) is spelt “\(spelling)” are not included.")))
+        }
         parts += [words.notice(after.pause), words.notice(after.datasetPause)]
         parts.append(Markup.quotation(after.purpose, headed: words.say("Purpose, in their words")))
         parts.append(Markup.quotation(answers.reason, headed: words.say("Reason")))
@@ -74,7 +77,9 @@ struct ApprovalCheck {
 
     private func item(_ grant: SeenAgreement) async -> HTML {
         var source = [grant.code.isEmpty ? words.say("Like every agency") : words.say("Agreement \(grant.code)")]
-        if after.systemName == nil, let system = grant.system { source.append(system) }
+        if after.systemName == nil, let system = grant.system {
+            source.append(preview.systems.first { $0.code == system }?.name ?? system)
+        }
         if let last = grant.until.map({ words.end($0) }) { source.append(words.say("until \(last)")) }
         if grant.standing == .suspended {
             source.append(words.say("suspended, but it can be resumed"))
@@ -127,6 +132,17 @@ struct ApprovalCheck {
             let titles = records.titles(fields)
             return words.say(
                 "They may change \(titles), and so make more records meet the condition of the agreement \(code).")
+        case .beyond(let code, .records):
+            return words.say("Their last agreement, \(code), had a condition that this one lacks. They get \(amount).")
+        case .beyond(let code, .fields(let fields)):
+            let added = records.titles(fields)
+            return words.say("Their last agreement, \(code), did not give: \(added).")
+        case .beyond(let code, .actions(let actions)):
+            let added = words.actions(actions)
+            return words.say("Their last agreement, \(code), did not give: \(added).")
+        case .beyond(let code, .recordsADay):
+            return words.say("Their last agreement, \(code), had a lower daily limit.")
+        case .beyond(let code, .systems): return words.say("Their last agreement, \(code), was for one system alone.")
         case .termIsOver: return words.say("The last day has passed. The other agency must send a new request.")
         case .paused: return words.say("An approval ends no pause.")
         }

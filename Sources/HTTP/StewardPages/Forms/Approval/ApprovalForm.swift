@@ -28,6 +28,7 @@ struct ApprovalForm: Form {
             return say("The data centre has suspended this agreement, and only it can resume it.")
         }
         guard agreement.term == .past else { return nil }
+        if agreement.isExtendable { return say("The last day has passed. Extend the agreement first.") }
         return say("The last day has passed. The other agency must send a new request.")
     }
 
@@ -120,7 +121,7 @@ struct ApprovalForm: Form {
     private func readTerm(_ answers: inout Answers) {
         var tooLate: String?
         if let last = lastDay.map({ words.day($0) }) {
-            tooLate = say("Enter \(last) or an earlier day: the term cannot be extended")
+            tooLate = say("Enter \(last) or an earlier day: an approval cannot extend the term")
         }
         guard let day = answers.day("until", missing: tooLate), day != lastDay else { return }
         if let lastDay, let tooLate, day > lastDay { return answers.fail("until", tooLate) }

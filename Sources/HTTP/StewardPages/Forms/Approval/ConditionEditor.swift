@@ -55,7 +55,8 @@ struct ConditionEditor {
         var nodes: [Condition.Node] = []
         for criterion in Criterion.offered(for: field) {
             let input: String = criterion.input(in: slot)
-            let given: [String] = criterion == .among ? data[all: input] + [data[slot + "-equals"]] : [data[input]]
+            let ticked: [String] = data[all: input] + data[all: slot + "-spelt"].flatMap(Spellings.texts)
+            let given: [String] = criterion == .among ? ticked + [data[slot + "-equals"]] : [data[input]]
             let texts: [String] = given.filter { !$0.isEmpty }
             if texts.count > Limits.conditionValues {
                 answers.fail(slot, words.say("Tick at most \(Limits.conditionValues) values"))
@@ -138,8 +139,11 @@ struct ConditionEditor {
         case .bool: return [await ticks([.bool(true), .bool(false)], slot, field, controls)]
         case .string where field.codeList != nil: return await codes(slot, field, controls)
         case .string:
-            let hint: String = either + " " + words.say("Capitals and tone marks must match.")
+            let boxes = await values(slot, field, controls)
+            let lead = boxes == nil ? either : words.say("For a value that is not listed.")
+            let hint: String = lead + " " + words.say("Capitals and tone marks must match.")
             return [
+                boxes ?? "",
                 controls.privateLine(slot + "-equals", words.say("Is exactly"), hint: hint),
                 controls.privateLine(Criterion.beginning.input(in: slot), words.say("Begins with")),
             ]
@@ -154,6 +158,22 @@ struct ConditionEditor {
             ]
         case .bytes, .list: return []
         }
+    }
+
+    /// A box for each value of a text field, with all its spellings; nil if there are none to offer.
+    private func values(_ slot: String, _ field: FieldDefinition, _ controls: Controls) async -> HTML? {
+        let input = slot + "-spelt"
+        var choices = await records.spellings(of: field).map { value in
+            Controls.Choice(
+                value: value.answer,
+                label: "\(isolated: value.texts.joined(separator: " / ")) (\(words.number(value.records)))")
+        }
+        // A tick stays when the records have changed.
+        for answer in controls.data[all: input] where !choices.contains(where: { $0.value == answer }) {
+            choices.append(
+                .init(value: answer, label: "\(isolated: Spellings.texts(of: answer).joined(separator: " / "))"))
+        }
+        return choices.isEmpty ? nil : boxes(input, choices, controls)
     }
 
     private func codes(_ slot: String, _ field: FieldDefinition, _ controls: Controls) async -> [HTML] {
@@ -173,8 +193,12 @@ struct ConditionEditor {
         let choices: [Controls.Choice] = Alphabet.sorted(Array(values.indices)) { labels[$0] }.map { index in
             Controls.Choice(value: values[index].text ?? "", label: "\(isolated: labels[index])")
         }
+        return boxes(Criterion.among.input(in: slot), choices, controls)
+    }
+
+    private func boxes(_ input: String, _ choices: [Controls.Choice], _ controls: Controls) -> HTML {
         let hint: String = words.say("Tick the values whose records you give.")
-        let boxes: HTML = controls.choices(Criterion.among.input(in: slot), choices)
+        let boxes: HTML = controls.choices(input, choices)
         return "<p class=\"soft\">\(hint)</p><div class=\"many\">\(boxes)</div>"
     }
 }

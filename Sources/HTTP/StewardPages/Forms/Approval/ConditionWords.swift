@@ -47,7 +47,7 @@ struct ConditionWords {
         }
     }
 
-    private static func parts(of node: Condition.Node) -> (Criterion, FieldID, [Condition.Operand])? {
+    static func parts(of node: Condition.Node) -> (Criterion, FieldID, [Condition.Operand])? {
         switch node {
         case .among(let field, let operands): return (.among, field, operands)
         case .compare(let field, .equal, let operand): return (.among, field, [operand])

@@ -27,6 +27,7 @@ struct Answers: Sendable {
     var reason: String? { request.filled("reason") }
 
     mutating func set(_ member: StewardVerb.Member, _ value: Document) {
+        members.removeAll { $0.name == member.rawValue }
         members.append(Document.Member(member.rawValue, value))
     }
 

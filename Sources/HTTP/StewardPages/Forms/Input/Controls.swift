@@ -34,6 +34,10 @@ struct Controls: Sendable {
             name, label, hint, "<input type=\"text\" \(attributes(name)) value=\"\(data[name])\" autocomplete=\"off\">")
     }
 
+    func file(_ name: String, _ label: String, hint: String) -> HTML {
+        labelled(name, label, hint, "<input type=\"file\" \(attributes(name)) required>")
+    }
+
     func day(_ name: String, _ label: String, hint: String = "") -> HTML {
         line(name, label, hint: words.say("Day/month/year, such as 31/12/2027.") + " " + hint, isBrief: true)
     }
@@ -116,7 +120,22 @@ struct Controls: Sendable {
     private func fault(_ name: String) -> String? { faults.first { $0.input == name }?.text }
 }
 
+extension Words {
+    /// The box above a form that links to each faulty input; nothing without faults.
+    func summary(of faults: [Fault]) -> HTML {
+        let items: [HTML] = faults.map { fault -> HTML in
+            guard let input = fault.input else { return "<li>\(fault.text)</li>" }
+            return "<li><a href=\"#\(input)\">\(fault.text)</a></li>"
+        }
+        return faults.isEmpty ? "" : Markup.alert(say("There is a problem"), "<ul>\(items)</ul>")
+    }
+}
+
 extension Markup {
+    static func alert(_ heading: String, _ content: HTML) -> HTML {
+        "<div class=\"faults\" role=\"alert\" tabindex=\"-1\" autofocus><h2>\(heading)</h2>\n\(content)</div>\n"
+    }
+
     static func warning(_ text: String) -> HTML { "<p class=\"notice\">\(text)</p>\n" }
 
     /// A quotation below its heading; nothing for nil.

@@ -8,19 +8,21 @@ extension DatasetPages {
         let choice = listing.choice
         let title = choice.isNarrowed ? words.say("Selected records") : words.say("All records")
         let jump: HTML = dataset.counted.isEmpty ? "" : "<a href=\"#filters\">\(words.say("Filters"))</a> "
-        let unfinished: HTML = listing.isCounted ? "" : countNotice(at: "/records", choice)
+        let unfinished: HTML = listing.isCounted || !dataset.mayCount ? "" : countNotice(at: "/records", choice)
         let widened: HTML =
             listing.isByWords
             ? "<p class=\"notice\">\(words.say("No value begins with that text. These records have its words."))</p>"
             : ""
-        let json = "\(site.base.text)/v1/datasets/\(dataset.published.code)/records\(choice.apiParameters.query)"
+        let api = site.api(of: dataset.published).map { path -> HTML in
+            let json = site.link(path + "/records", choice.apiParameters, site.unfollowed, "JSON")
+            return "<p><a href=\"\(address)/api\">\(words.say("Using the API"))</a>: \(json)</p>"
+        }
         let hint: String =
-            choice.isNarrowed || choice.sort != nil
+            choice.isNarrowed || choice.sort != nil || !site.isPublic
             ? words.say("All selected records, in the order of the table.")
             : words.say("The whole dataset, always as it is now.")
-        return site.page(
-            title: "\(title) – \(name)", path: dataset.path + "/records", query: choice.parameters(of: dataset).query,
-            trail: trail, isIndexed: choice.isPlain, isWide: true, in: language,
+        return page(
+            title, at: "/records", choice.parameters(of: dataset), isIndexed: choice.isPlain, isWide: true,
             """
             <h1>\(isolated: name) <small>\(title)</small></h1>
             \(searchForm(choice))
@@ -33,8 +35,7 @@ extension DatasetPages {
             <section class="screen"><h2 id="download">\(words.say("Download"))</h2>
             <p>\(hint)</p>
             \(downloads(choice))
-            <p><a href="\(address)/api">\(words.say("Using the API"))</a>: <a href="\(json)" rel="nofollow">JSON</a>\
-            </p></section>
+            \(api ?? "")</section>
             """)
     }
 
@@ -82,29 +83,33 @@ extension DatasetPages {
             "<div><dt>\(isolated: $0.shownTitle)</dt><dd>\(value(record[$0.id], of: $0, names))</dd></div>\n"
         }
         // A browser takes these two keys for steps in the path, however they are escaped.
-        let json = "\(site.base.text)/v1/datasets/\(published.code)/records/\(key.percentEncoded)"
-        let api: HTML = [".", ".."].contains(key) ? "" : " · <a href=\"\(json)\" rel=\"nofollow\">JSON</a>"
-        return site.page(
-            title: "\(title) – \(name)", path: dataset.path + "/record", query: "?key=" + key.percentEncoded,
-            trail: trail, in: language,
+        var api: HTML = ""
+        if let path = site.api(of: published), ![".", ".."].contains(key) {
+            api = " · \(site.link("\(path)/records/\(key.percentEncoded)", [], site.unfollowed, "JSON"))"
+        }
+        let back = published.actions.contains(.scan) ? words.say("All records") : words.say("Look up another record")
+        return page(
+            title, at: "/record", [("key", key)], isIndexed: true,
             """
             <p class="kind">\(words.say("Record"))</p>
             <h1>\(isolated: title)</h1>
             <dl class="record"><div><dt>\(isolated: published.shownKeyTitle)</dt><dd>\(isolated: key)</dd></div>
             \(rows)</dl>
-            <p class="screen"><a href="\(address)/records">\(words.say("All records"))</a>\(api)</p>
+            <p class="screen">\(link(to: RecordChoice(of: dataset), "", "\(back)"))\(api)</p>
             """)
     }
 
     /// The whole value. A code leads to its record in the code list, and to the other records that have it.
     private func value(_ value: Value?, of field: FieldDefinition, _ names: CodeNames) -> HTML {
+        if let mark = mark(of: value) { return mark }
         let text = Readable.value(value, in: language)
         guard !text.isEmpty else { return "<span class=\"soft\">\(words.say("(empty)"))</span>" }
         guard field.kind == .bool || field.codeList != nil else { return "\(isolated: text)" }
         var shown: HTML = "\(isolated: text)"
         if let list = dataset.codeLists[field.id], names.name(of: text, in: field) != nil {
-            shown = "<a href=\"\(address(ofRecord: text, in: list))\">\(named(text, in: field, names))</a>"
+            shown = link(toRecord: text, in: list, named(text, in: field, names))
         }
+        guard dataset.published.actions.contains(.scan) else { return shown }
         let same = RecordChoice(of: dataset).filtering(field, by: RecordChoice.Filter.text(of: value))
         return
             """
@@ -132,7 +137,9 @@ extension DatasetPages {
     /// The page for a count by a field with too many values.
     func uncounted(_ field: FieldDefinition, _ choice: RecordChoice) -> HTML {
         let way = link(to: choice.firstPage, "", "\(words.say("Back to the records"))")
-        return site.message(field.shownTitle, words.tooManyValues, way: way, in: language)
+        let persons = words.say("A search that looks at personal data cannot be counted by this column.")
+        let text = dataset.published.isPersonal && choice.isNarrowed ? persons : words.tooManyValues
+        return site.message(field.shownTitle, text, way: way, in: language)
     }
 
     /// The page for a page token that the node no longer takes.

@@ -43,9 +43,16 @@ extension Words {
     // MARK: Refusals
 
     /// The notice of a pause, which its reason follows.
-    func pause(_ pause: DatasetSummary.Pause) -> String {
+    package func pause(_ pause: DatasetSummary.Pause) -> String {
         let (from, until) = (Readable.time(pause.from, in: language), Readable.time(pause.until, in: language))
         return say("Records are paused from \(from) until \(until). Reason:")
+    }
+    package var limitReached: String {
+        say(
+            """
+            Your agreement's daily limit of personal records is used up. Every page and file counts, for all who use \
+            the agreement. Go on after midnight, or ask the providing agency for a higher limit.
+            """)
     }
     var wrongChoiceText: String {
         say("The address is wrong or too long, or the dataset no longer offers this search, filter or order.")

@@ -1,10 +1,10 @@
 import Core
 import Records
 
-/// An open dataset with what its pages can offer: which fields are searched, filtered and sorted.
+/// A dataset with what its pages can offer: which fields are searched, filtered and sorted.
 struct BrowsedDataset: Sendable {
     let published: PublishedDataset
-    /// The code lists of its fields, as far as they are open too.
+    /// The code lists of its fields, as far as the reader sees them.
     let codeLists: [FieldID: PublishedDataset]
     /// The node knows `fold` and groups. Nodes before release 0.4.0 do not.
     let canOrderAndGroup: Bool
@@ -62,12 +62,17 @@ struct BrowsedDataset: Sendable {
     /// The fields in which the search does not look.
     var unsearched: [FieldDefinition] { fields.filter { $0.kind != .string && $0.kind != .int64 } }
 
+    var mayCount: Bool { published.actions.contains(.count) }
+
+    /// The fields by which pages may count. A count by personal data would be logged, or refused.
+    private var grouped: [FieldDefinition] { mayCount ? fields.filter { $0.sensitivity < .personal } : [] }
+
     /// The fields whose values are counted on request.
-    var counted: [FieldDefinition] { hasQuestions ? fields.filter(\.kind.isCounted) : filtered }
+    var counted: [FieldDefinition] { hasQuestions ? grouped.filter(\.kind.isCounted) : filtered }
 
     /// The fields whose values are always counted and offered as filters.
     var filtered: [FieldDefinition] {
-        canOrderAndGroup ? fields.filter { $0.kind == .bool || codeLists[$0.id] != nil } : []
+        canOrderAndGroup ? grouped.filter { $0.kind == .bool || codeLists[$0.id] != nil } : []
     }
 
     /// The text fields that can be searched, first the one that most people mean.

@@ -6,15 +6,21 @@ import Reports
 extension DatasetPages {
     /// A link to chosen records. Crawlers are asked to follow only those to plain pages.
     func link(to choice: RecordChoice, _ attributes: HTML = "", _ content: HTML) -> HTML {
-        let target = "\(address)/records\(choice.parameters(of: dataset).query)"
-        let relation: HTML = choice.isPlain ? "" : " rel=\"nofollow\""
-        return "<a href=\"\(target)\"\(relation)\(attributes)>\(content)</a>"
+        let relation: HTML = choice.isPlain ? "" : site.unfollowed
+        return site.link("\(address)/records", choice.parameters(of: dataset), "\(relation)\(attributes)", content)
     }
 
-    /// The address of a record's page. The key is in the query: browsers and proxies would resolve `..` and `//` in a
-    /// path.
-    func address(ofRecord key: String, in dataset: PublishedDataset) -> String {
-        "\(site.root(language))/datasets/\(dataset.code)/record?key=\(key.percentEncoded)"
+    /// A link to a record's page. The key is in the query: browsers and proxies would resolve `..` and `//` in a path.
+    func link(toRecord key: String, in dataset: PublishedDataset, _ content: HTML) -> HTML {
+        site.link(site.address(of: dataset, in: language) + "/record", [("key", key)], "", content)
+    }
+
+    /// What stands for a value that the reader may not see, so that it is not taken for an empty one.
+    func mark(of value: Value?) -> HTML? {
+        switch value {
+        case .withheld?, .masked?: "<i class=\"soft\">\(words.say("‹withheld›"))</i>"
+        default: nil
+        }
     }
 
     /// Says which rows these are, shows them, and says whether more follow.
@@ -22,9 +28,12 @@ extension DatasetPages {
         let (choice, records) = (listing.choice, listing.found.records)
         let limits = searchLimits(choice, isEmpty: records.isEmpty && choice.seen == 0)
         guard !records.isEmpty else {
+            let empty =
+                site.isPublic
+                ? words.say("There are no records yet.") : words.say("There is no record that you may see.")
             let none =
                 choice.isFirstPage
-                ? (choice.isNarrowed ? words.say("No record matches.") : words.say("There are no records yet."))
+                ? (choice.isNarrowed ? words.say("No record matches.") : empty)
                 : words.say("There are no further records.")
             let text = listing.found.ending == .last ? none : words.say("No record in the part just read.")
             return "<p class=\"rows\">\(text)</p>\n\(limits)\(pager(listing))"
@@ -32,8 +41,8 @@ extension DatasetPages {
         let rows: [HTML] = records.map { record in
             let key = String(decoding: record.key, as: UTF8.self)
             let cells = dataset.fields.map { cell(record[$0.id], of: $0, listing.names) }
-            let page = address(ofRecord: key, in: dataset.published)
-            return "<tr><th scope=\"row\"><a href=\"\(page)\">\(isolated: key.cell)</a></th>\(cells)</tr>\n"
+            let page = link(toRecord: key, in: dataset.published, "\(isolated: key.cell)")
+            return "<tr><th scope=\"row\">\(page)</th>\(cells)</tr>\n"
         }
         let shown = words.rows(choice.seen + 1, to: choice.seen + UInt64(records.count), of: listing.total)
         return """
@@ -85,6 +94,7 @@ extension DatasetPages {
     }
 
     private func cell(_ value: Value?, of field: FieldDefinition, _ names: CodeNames) -> HTML {
+        if let mark = mark(of: value) { return "<td class=\"short\">\(mark)</td>" }
         let text = Readable.value(value, in: language)
         if field.kind.isNumber { return "<td class=\"number\">\(text)</td>" }
         // Long texts wrap so that more columns fit; a date must not.
@@ -117,6 +127,9 @@ extension DatasetPages {
                 <p>\(words.say("The table continues."))</p> \
                 \(link(to: next, " class=\"button\"", "\(words.say("Next page"))"))
                 """
+        case .limited:
+            style += " notice"
+            content = "<p>\(words.say("The table continues.")) \(words.limitReached)</p>"
         case .stopped(let next):
             style += " notice"
             content =

@@ -3,22 +3,31 @@ import KhoClient
 import Localization
 import Records
 
-/// Asks the cluster for what one page shows of a dataset: as the anonymous caller, and within `QueryBounds`.
+/// What the queries of one reader's pages share.
+struct PageQueries: Sendable {
+    let bounds: QueryBounds
+    var context: RequestContext = RequestContext()
+    let counts: KeptCounts = KeptCounts()
+    let searches: KeptSearches = KeptSearches()
+}
+
+/// Asks the cluster for what one page shows of a dataset, within `QueryBounds`.
 struct DatasetReader {
     let dataset: BrowsedDataset
     let language: Language
     let caller: Caller
-    let source: OpenDataSource
+    let source: PageQueries
     private var countSteps = 0
     private var countingSince: MonotonicTime?
 
-    init(_ dataset: BrowsedDataset, in language: Language, as caller: Caller, _ source: OpenDataSource) {
+    init(_ dataset: BrowsedDataset, in language: Language, as caller: Caller, _ source: PageQueries) {
         (self.dataset, self.language, self.caller, self.source) = (dataset, language, caller, source)
     }
 
     func options(fields: [FieldID]? = nil) -> ReadOptions {
         ReadOptions(
-            fields: fields, consistency: caller.consistency, deadline: .milliseconds(source.bounds.answerMilliseconds))
+            fields: fields, consistency: caller.consistency, context: source.context,
+            deadline: .milliseconds(source.bounds.answerMilliseconds))
     }
 
     /// A page of the table with its total, and with the counts of its filters if asked.
@@ -54,6 +63,7 @@ struct DatasetReader {
     /// look empty. Nil if there is no such record, or the dataset is no longer open.
     func record(_ key: String) async throws(Problem) -> (record: Record, dataset: PublishedDataset)? {
         let known = dataset.published
+        if caller.kind == .token { return try await grantedRecord(key).map { ($0, known) } }
         do throws(KhoError) {
             let reply = try await caller.client.get(Array(key.utf8), from: known.id, options())
             guard let record = reply.value else { return nil }
@@ -61,7 +71,23 @@ struct DatasetReader {
             let deadline = Duration.milliseconds(source.bounds.answerMilliseconds)
             let now = try await caller.client.describe(
                 code: known.code, consistency: caller.consistency, deadline: deadline)
-            return now.flatMap(PublishedDataset.init).flatMap { $0.id == known.id ? (record, $0) : nil }
+            return now.flatMap { PublishedDataset($0) }.flatMap { $0.id == known.id ? (record, $0) : nil }
+        } catch { throw caller.problem(error) }
+    }
+
+    /// Agreements may allow GET for some records and SCAN for others.
+    private func grantedRecord(_ key: String) async throws(Problem) -> Record? {
+        let (known, bytes) = (dataset.published, Array(key.utf8))
+        do throws(KhoError) {
+            if known.actions.contains(.get),
+                let record = try await caller.client.get(bytes, from: known.id, options()).value
+            {
+                return record
+            }
+            guard known.actions.contains(.scan) else { return nil }
+            let range = Selection(prefix: bytes, to: bytes.count < Limits.recordKeyBytes ? bytes + [0] : nil)
+            for try await record in caller.client.scan(known.id, range, limit: 1, options()) { return record }
+            return nil
         } catch { throw caller.problem(error) }
     }
 
@@ -110,6 +136,8 @@ struct DatasetReader {
     private mutating func isSmall() async -> Bool? {
         guard dataset.hasQuestions else { return false }
         if let figures = dataset.published.figures { return figures.records <= Limits.webSmallRecords }
+        // The node refuses an order if there are too many records after all.
+        guard dataset.mayCount else { return true }
         let all: Tally = await tally(RecordChoice(of: dataset), by: nil) { $0.records > Limits.webSmallRecords }
         guard all.records <= Limits.webSmallRecords else { return false }
         return all.isComplete ? true : nil
@@ -120,7 +148,7 @@ struct DatasetReader {
     private mutating func addTextFilters(to listing: inout RecordListing) async {
         func values(_ tally: Tally) -> Int { tally.groups.count - (tally.groups[""] == nil ? 0 : 1) }
         let few: ClosedRange<Int> = Limits.webTextFilterValues
-        for field in dataset.searched {
+        for field in dataset.searched where dataset.counted.contains(field) {
             let all: Tally = await tally(RecordChoice(of: dataset), by: field) { values($0) > few.upperBound }
             if !all.isComplete, values(all) <= few.upperBound { listing.hasAllFilters = false }
             guard all.isComplete, few.contains(values(all)),
@@ -136,7 +164,11 @@ struct DatasetReader {
     /// counts do not give it.
     private mutating func total(of listing: RecordListing) async -> RecordCount {
         let (choice, shown) = (listing.choice, UInt64(listing.found.records.count))
-        if choice.isFirstPage, listing.found.ending == .last { return RecordCount(records: shown) }
+        if listing.found.ending == .last {
+            if choice.isFirstPage { return RecordCount(records: shown) }
+            // The right to count may be for other records than the right to list.
+            if caller.kind == .token || !dataset.mayCount { return RecordCount(records: choice.seen + shown) }
+        }
         var total: RecordCount
         if !choice.isNarrowed, let figures = dataset.published.figures {
             total = RecordCount(records: figures.records)
@@ -163,7 +195,7 @@ struct DatasetReader {
             dataset: id, policy: dataset.published.policy, prefix: selection.prefix, filter: selection.filter,
             group: group)
         var tally = source.counts.tally(of: key)
-        while !tally.isComplete, !isEnough(tally), takeCountStep() {
+        while dataset.mayCount, !tally.isComplete, !isEnough(tally), takeCountStep() {
             do throws(KhoError) {
                 tally.add(try await caller.countStep(id, selection, group: group, tally.token, options()))
             } catch {

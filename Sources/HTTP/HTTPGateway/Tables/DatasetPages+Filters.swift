@@ -9,9 +9,8 @@ extension DatasetPages {
         let choice = listing.choice
         let sections: [HTML] = listing.filters.map { counts in
             let values = counts.frequent(with: choice.value(of: counts.field))
-            let page = valuesAddress(counts.field, choice)
             let all: HTML =
-                "<p><a href=\"\(page)\" rel=\"nofollow\">\(words.allValues(counts.tally.groups.count))</a></p>"
+                "<p>\(valuesLink(counts.field, choice, "\(words.allValues(counts.tally.groups.count))"))</p>"
             let more: HTML = counts.tally.groups.count > values.count ? all : ""
             return """
                 <section><h3>\(isolated: counts.field.shownTitle)</h3>
@@ -23,7 +22,7 @@ extension DatasetPages {
             !listing.filters.contains { $0.field.id == field.id }
         }
         let links: [HTML] = others.map {
-            "<li><a href=\"\(valuesAddress($0, choice))\" rel=\"nofollow\">\(isolated: $0.shownTitle)</a></li>\n"
+            "<li>\(valuesLink($0, choice, "\(isolated: $0.shownTitle)"))</li>\n"
         }
         let counts: HTML =
             links.isEmpty
@@ -35,8 +34,8 @@ extension DatasetPages {
             """
     }
 
-    private func valuesAddress(_ field: FieldDefinition, _ choice: RecordChoice) -> String {
-        "\(address)/values/\(field.name)\(choice.firstPage.parameters(of: dataset).query)"
+    private func valuesLink(_ field: FieldDefinition, _ choice: RecordChoice, _ content: HTML) -> HTML {
+        site.link("\(address)/values/\(field.name)", choice.firstPage.parameters(of: dataset), site.unfollowed, content)
     }
 
     /// - Parameter values: those of this page by code, after the first `choice.seen`.
@@ -49,16 +48,16 @@ extension DatasetPages {
         func button(_ text: String, seen: UInt64) -> HTML {
             var other = choice
             other.seen = seen
-            let page = address + path + other.parameters(of: dataset).query
-            return "<a class=\"button\" href=\"\(page)\" rel=\"nofollow\">\(text)</a> "
+            let link = site.link(
+                address + path, other.parameters(of: dataset), style: "button", site.unfollowed, "\(text)")
+            return "\(link) "
         }
         let (before, after) = (min(choice.seen, UInt64(Limits.webListedValues)), choice.seen + UInt64(values.count))
         let back: HTML = before > 0 ? button(words.say("Previous page"), seen: choice.seen - before) : ""
         let more: HTML = after < all ? button(words.say("Next page"), seen: after) : ""
         let unfinished: HTML = counts.tally.isComplete ? "" : countNotice(at: path, choice)
-        return site.page(
-            title: "\(field.shownTitle) – \(name)", path: dataset.path + path,
-            query: choice.parameters(of: dataset).query, trail: trail, isIndexed: false, in: language,
+        return page(
+            field.shownTitle, at: path, choice.parameters(of: dataset),
             """
             <p class="kind">\(words.say("Filters"))</p>
             <h1>\(isolated: field.shownTitle) <small>(\(words.number(UInt64(all))))</small></h1>
@@ -70,6 +69,7 @@ extension DatasetPages {
 
     /// Says that counts are unfinished. Its link loads the page again, which goes on with them.
     func countNotice(at path: String, _ choice: RecordChoice) -> HTML {
+        guard site.isPublic else { return "<p class=\"notice\">\(words.countStopped)</p>" }
         let again = address + path + choice.parameters(of: dataset).query
         return
             """

@@ -3,23 +3,8 @@ import Localization
 import Records
 import Reports
 
-/// The pages of one dataset in one language.
-struct DatasetPages {
-    let site: OpenDataPages
-    let dataset: BrowsedDataset
-    let language: Language
-
-    var words: Words { Words.of(language) }
-    var name: String { dataset.published.name(in: language) }
-    /// The address of the dataset's own page.
-    var address: String { site.root(language) + dataset.path }
-    /// The breadcrumbs to the dataset's own page.
-    private var agencyTrail: [(title: String, path: String)] {
-        [(dataset.published.publisher.name, "/agencies/\(dataset.published.publisher.code)")]
-    }
-    /// The breadcrumbs to the pages below it.
-    var trail: [(title: String, path: String)] { agencyTrail + [(name, dataset.path)] }
-
+/// An open dataset's own page.
+extension DatasetPages where Host == OpenDataPages {
     /// Everything about the dataset, with its first records and its downloads.
     ///
     /// - Parameter listing: nil during a pause.
@@ -35,7 +20,8 @@ struct DatasetPages {
         }
         let records: [HTML] = listing.map { [firstRecords($0)] } ?? []
         return site.page(
-            title: name, path: dataset.path, trail: agencyTrail, in: language,
+            title: name, path: dataset.path, trail: site.trail(to: dataset.published, in: language).dropLast(),
+            in: language,
             """
             <p class="kind">\(words.say("Dataset"))</p>
             <h1>\(isolated: name)</h1>
@@ -77,7 +63,11 @@ struct DatasetPages {
         }
         // Only addresses of the web are links: the catalogue takes no others, and a page does not rely on it.
         if let licence = dataset.about.licence, licence.isWebAddress {
-            facts.append((words.say("Licence"), "<a href=\"\(licence)\" rel=\"license noreferrer\">\(licence)</a>"))
+            facts.append(
+                (
+                    words.say("Licence"),
+                    "<a href=\"\(licence)\" rel=\"license noreferrer\">\(words.name(ofLicence: licence))</a>"
+                ))
         } else {
             facts.append(
                 (
@@ -96,25 +86,6 @@ struct DatasetPages {
         }
         let rows: [HTML] = facts.map { "<div><dt>\($0.0)</dt><dd>\($0.1)</dd></div>\n" }
         return "<dl>\(rows)</dl>"
-    }
-
-    /// The chosen records as files.
-    func downloads(_ choice: RecordChoice) -> HTML {
-        let links: [HTML] = Download.allCases.map { format in
-            let hint =
-                switch format {
-                case .xlsx: words.say("opens in Excel and LibreOffice")
-                case .csv: words.say("for programs that process data")
-                case .ndjson: words.say("a record a line")
-                }
-            let file = site.base.text + format.path(of: dataset.published.code) + choice.apiParameters.query
-            return """
-                <li><a class="button" href="\(file)" rel="nofollow" download>\(format.title)</a> \
-                <span class="soft">\(hint)</span></li>
-
-                """
-        }
-        return "<ul class=\"downloads\">\(links)</ul>"
     }
 
     private var fields: HTML {

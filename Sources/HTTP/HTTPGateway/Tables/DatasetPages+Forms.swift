@@ -21,7 +21,7 @@ extension DatasetPages {
         // What the browser cuts is long enough for `TypedValue.searchText` to drop the broken word.
         let length = "\(Limits.webQuestionBytes)"
         return """
-            <form role="search" class="fields" action="\(address)/records" method="get">
+            <form role="search" class="fields" action="\(address)/records" \(site.method)>
             <p><label for="in">\(words.say("Search in"))</label><select id="in" name="in">\(list)</select></p>
             <p class="text"><label for="q">\(label)</label>\
             <input type="search" id="q" name="q" value="\(choice.text)" maxlength="\(length)" \
@@ -42,7 +42,7 @@ extension DatasetPages {
         let state: HTML = choice.draft.column.isEmpty ? "" : " open"
         return """
             <details class="screen"\(state)><summary>\(words.say("Add a condition on a column"))</summary>
-            <form class="fields" action="\(address)/records" method="get">
+            <form class="fields" action="\(address)/records" \(site.method)>
             <p><label for="column">\(words.say("In the column"))</label>\
             <select id="column" name="column">\(options(columns, chosen: choice.draft.column))</select></p>
             <p><label for="op">\(words.say("Comparison"))</label>\
@@ -60,9 +60,8 @@ extension DatasetPages {
     func refused(_ choice: RecordChoice, _ failure: ColumnCondition.Failure) -> HTML {
         let title =
             failure == .noWord ? words.say("Nothing to search for") : words.say("This selection cannot be shown")
-        return site.page(
-            title: "\(title) – \(name)", path: dataset.path + "/records",
-            query: choice.parameters(of: dataset).query, trail: trail, isIndexed: false, isWide: true, in: language,
+        return page(
+            title, at: "/records", choice.parameters(of: dataset), isWide: true,
             """
             <h1>\(isolated: name) <small>\(title)</small></h1>
             <p class="notice" role="alert">\(words.advice(failure))</p>
@@ -114,6 +113,7 @@ extension DatasetPages {
     }
 
     private func hidden(_ choice: RecordChoice) -> [HTML] {
-        choice.parameters(of: dataset).map { "<input type=\"hidden\" name=\"\($0.name)\" value=\"\($0.value)\">" }
+        [site.posted ?? ""]
+            + choice.parameters(of: dataset).map { "<input type=\"hidden\" name=\"\($0.name)\" value=\"\($0.value)\">" }
     }
 }

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Wire
 
 /// The records of one page of a table, and what follows them.
 struct FoundRecords: Sendable {
@@ -10,6 +11,8 @@ struct FoundRecords: Sendable {
         case more(RecordChoice)
         /// The page has used up its steps. This one searches on.
         case stopped(RecordChoice)
+        /// A daily limit keeps further records back.
+        case limited
     }
 
     /// One step of a scan: at most `limit` records after a token, and the next token, which is empty at the end.
@@ -33,7 +36,14 @@ struct FoundRecords: Sendable {
         for _ in 0..<steps {
             // A sorted table goes on by the token after its last row, so the check for another is a step of its own.
             let missing = size - records.count
-            let found = try await step(choice.sort == nil ? missing + 1 : max(missing, 1), token)
+            let found: (records: [Record], token: [UInt8])
+            do throws(Problem) {
+                found = try await step(choice.sort == nil ? missing + 1 : max(missing, 1), token)
+            } catch {
+                // Those before the limit are logged and charged, so they are shown.
+                guard error.number == WireError.limitReached.number, !records.isEmpty else { throw error }
+                return FoundRecords(records: records, ending: .limited)
+            }
             records += found.records.prefix(missing)
             if found.records.count > missing {
                 return FoundRecords(records: records, ending: .more(next(byKey: choice.sort == nil)))

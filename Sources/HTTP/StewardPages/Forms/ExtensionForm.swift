@@ -1,0 +1,111 @@
+import AdminWire
+import Core
+import HTTPGateway
+import Records
+import Reports
+
+/// Moves the last day of one agreement, or of those of a dataset that are ticked.
+struct ExtensionForm: Form {
+    let visit: Visit
+    let subject: FormSubject
+    /// All agreements on the dataset.
+    let all: [SeenAgreement]
+    /// Nil in a dataset's form.
+    let only: SeenAgreement?
+    let verb: StewardVerb = .extend
+    let isGuarded: Bool = false
+
+    var title: String { only == nil ? say("Extend agreements") : say("Extend the agreement") }
+
+    var obstacle: String? {
+        guard offered.isEmpty else { return nil }
+        return say("There is nothing to extend here.") + " " + rule
+    }
+
+    private var rule: String {
+        say(
+            """
+            An agreement can be extended up to 90 days after its last day, unless it was revoked or the data centre \
+            has ended or shortened it.
+            """)
+    }
+
+    private var offered: [SeenAgreement] {
+        Alphabet.sorted((only.map { [$0] } ?? all).filter(\.isExtendable), by: words.consumer)
+    }
+
+    private func chosen(in data: FormData) -> [SeenAgreement] {
+        let ticked = Set(data[all: "agreement"])
+        return only == nil ? offered.filter { ticked.contains($0.code) } : offered
+    }
+
+    func edit(_ data: inout FormData, step: String) -> Bool {
+        if step == "all" { data[all: "agreement"] = offered.map(\.code) }
+        return step == "all"
+    }
+
+    func questions(_ controls: Controls) async -> HTML {
+        var parts: [HTML] = [
+            "<p>\(say("Only the last day changes. Fields, records, limits, pauses and suspensions stay."))</p>"
+        ]
+        if let until = only?.until { parts.append(Markup.facts([(say("Last day"), words.end(until))])) }
+        parts.append(controls.day("until", say("New last day")))
+        parts.append(
+            controls.paragraph("reason", say("Reason (optional)"), hint: say("The other agency will read it.")))
+        guard only == nil else { return "\(parts)" }
+        let choices = offered.map { agreement -> Controls.Choice in
+            let last = words.end(agreement.until ?? 0)
+            let facts: HTML = "<small>\(words.tag(agreement)) \(say("until \(last)")) · \(agreement.code)</small>"
+            return Controls.Choice(value: agreement.code, label: "\(isolated: words.consumer(agreement)) \(facts)")
+        }
+        let boxes: HTML =
+            "\(Controls.button(say("Tick all"), step: "all"))<div class=\"many\">\(controls.choices("agreement", choices))</div>"
+        return "\(parts)\(controls.group("agreement", say("Which agreements?"), hint: rule, boxes))"
+    }
+
+    func read(_ answers: inout Answers) {
+        let chosen = chosen(in: answers.data)
+        if let day = answers.day("until", missing: say("Enter the new last day")) {
+            answers.set(.until, day: day)
+            if let longer = chosen.first(where: { $0.until ?? 0 > day.end }) {
+                let (consumer, last) = (words.consumer(longer), words.end(longer.until ?? 0))
+                answers.fail("until", say("The agreement with \(consumer) already lasts until \(last)"))
+            }
+        }
+        answers.takeText(.reason)
+        if only == nil, let lost = Set(answers.data[all: "agreement"]).subtracting(chosen.map(\.code)).min() {
+            answers.fail("agreement", say("The agreement \(lost) can no longer be extended. Check the others"))
+        }
+        guard (1...Limits.extendedAgreements).contains(chosen.count) else {
+            return answers.fail("agreement", say("Tick from 1 to \(Limits.extendedAgreements) agreements"))
+        }
+        answers.set(.code, .string(chosen[0].code))
+        answers.set(.also, names: chosen.dropFirst().map(\.code))
+    }
+
+    func check(_ answers: Answers, preview: Document) async -> Check {
+        let chosen = chosen(in: answers.data)
+        let last = Typed.day(answers.data["until"]).map { words.day($0) } ?? ""
+        var parts: [HTML] = []
+        if let day = Typed.day(answers.data["until"]), day.rawValue > visit.today.rawValue + 3_653 {
+            parts.append(Markup.warning(say("That is more than ten years from now. Check the year.")))
+        }
+        for agreement in chosen where agreement.term == .past && agreement.state == .approved {
+            let consumer = words.consumer(agreement)
+            parts.append(Markup.warning(say("The agreement with \(consumer) has ended, and will give access again.")))
+        }
+        // An agreement that a narrower one has replaced would bring its wider terms back.
+        for agreement in chosen {
+            let others = all.filter { $0.consumerAgency == agreement.consumerAgency && $0.code != agreement.code }
+                .filter { $0.system == nil || agreement.system == nil || $0.system == agreement.system }
+            guard let other = others.first(where: { $0.state == .approved && $0.until ?? .max > agreement.until ?? 0 })
+            else { continue }
+            let consumer = words.consumer(other)
+            parts.append(
+                Markup.warning(say("\(consumer) also has the later agreement \(other.code). Their rights add up.")))
+        }
+        parts += [AgreementList(visit: visit).table(chosen), Markup.quotation(answers.reason, headed: say("Reason"))]
+        let effect = say("Agreements that will last until \(last), on the same terms as before: \(chosen.count).")
+        return Check(effect: effect, details: "\(parts)", button: say("Extend until \(last)"))
+    }
+}

@@ -1,0 +1,102 @@
+import Core
+import HTTPGateway
+import Imports
+import Inference
+import KhoClient
+import Records
+import Tabular
+
+/// An uploaded file, and whether the records that it lacks are to go.
+struct SentFile: Sendable {
+    let content: UploadedFile
+    let removesOthers: Bool
+
+    /// The second in which it was downloaded, if it is one of Kho's workbooks and still has its sheet on the source.
+    var downloadTime: Int64? {
+        guard let workbook = try? Workbook(content.input()),
+            let sheet = workbook.sheets.firstIndex(where: { $0.name == "Nguồn" }),
+            let rows = try? workbook.rows(of: sheet)
+        else { return nil }
+        var row = FileRow()
+        while (try? rows.next(&row)) == true {
+            if let cell = row.cells.first(where: { $0.kind == .date }) {
+                return TimestampText.parse(row.text(cell) + "Z").map { $0 - LocalDay.zoneMilliseconds }
+            }
+        }
+        return nil
+    }
+}
+
+/// What an import would do. The check page shows it, and its button carries out exactly this.
+struct FileCheck: Sendable {
+    /// Tells the page of this check from that of an earlier one.
+    let id: String = Hex.encode(SystemRandom.bytes(8))
+    let dataset: DatasetDescription
+    /// The steward's answers, as `FileQuestion` writes them.
+    let answers: [String]
+    let assumptions: [OptionText]
+    /// The fields that the file does not name.
+    let kept: [FieldDefinition]
+    let dryRun: FileUpload.Outcome
+    /// Nil if other records stay, as they do beside any reject.
+    let mirror: MirrorPlan?
+    let downloadTime: Int64?
+
+    var deletions: Int { mirror?.surplus.count ?? 0 }
+    var goodRows: Int { dryRun.progress.read - dryRun.progress.rejected }
+
+    /// Reads the file and writes nothing. A refusal may be a question to the steward.
+    static func of(
+        _ file: SentFile, by upload: FileUpload, _ dataset: DatasetDescription, answers: [String], as caller: Caller
+    ) async throws(Problem) -> Result<FileCheck, FileRefusal> {
+        let content = try file.content.input()
+        let input: OpenedFile
+        do throws(FileRefusal) { input = try await upload.open(content) } catch { return .failure(error) }
+        if file.removesOthers, let omission = input.records.omission { return .failure(omission) }
+        let dryRun = await upload.run(input, isDryRun: true)
+        switch dryRun.failure {
+        case .file(let refusal)?: return .failure(refusal)
+        case .client(let error)?: throw caller.problem(error)
+        case .journal?, nil: break
+        }
+        var mirror: MirrorPlan?
+        if file.removesOthers, dryRun.progress.read > 0, dryRun.progress.rejected == 0, let keys = input.keys {
+            mirror = try await upload.surplus(beside: keys)
+        }
+        return .success(
+            FileCheck(
+                dataset: dataset, answers: answers, assumptions: input.assumptions, kept: input.kept, dryRun: dryRun,
+                mirror: mirror, downloadTime: file.downloadTime))
+    }
+}
+
+/// What an import has done.
+struct UpdateResult: Sendable {
+    /// Nil if it did not begin.
+    var outcome: FileUpload.Outcome?
+    /// Why it stopped; nil if it came to its end.
+    var problem: Problem?
+    let removesOthers: Bool
+    let plannedDeletions: Int
+
+    /// Imports the file as it was checked.
+    init(of file: SentFile, _ check: FileCheck, by upload: FileUpload, in uploads: UploadResources) async {
+        removesOthers = file.removesOthers
+        plannedDeletions = check.deletions
+        do throws(Problem) {
+            outcome = try await uploads.inTurn { () async throws(Problem) -> FileUpload.Outcome in
+                let content = try file.content.input()
+                do throws(FileRefusal) {
+                    return await upload.run(try await upload.open(content), isDryRun: false, mirror: check.mirror)
+                } catch { throw Problem(error, written: 0) }
+            }
+        } catch { problem = error }
+        if case .client(let error)? = outcome?.failure {
+            problem = Problem(error, hasToken: true)
+            // That is advice for programs.
+            problem?.detail = nil
+        } else if outcome?.failure != nil {
+            problem = Problem(.internal)
+        }
+    }
+}

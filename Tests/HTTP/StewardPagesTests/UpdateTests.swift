@@ -1,0 +1,158 @@
+import Core
+import Harness
+import KhoClient
+import TestSupport
+import Testing
+
+@testable import HTTPGateway
+@testable import StewardPages
+
+/// An owner's clerk updates `ho` from a file.
+@Suite(.serialized, StewardOffice.Scope()) struct UpdateTests {
+    private let office: StewardOffice
+    private let clerk: Person
+
+    init() async throws {
+        office = try StewardOffice.shared()
+        try office.apply("{kind: principal, agency: owner, code: owner, clerk: true}")
+        clerk = try await office.clerk("owner", records: "write", more: "[files]\nmax_size = \"1MiB\"")
+    }
+
+    private func file(_ lines: String...) -> [UInt8] { Array((lines.joined(separator: "\r\n") + "\r\n").utf8) }
+
+    /// Each record with its values and the index of its last write.
+    private func stored(_ dataset: String = "ho") async throws -> [String: [String]] {
+        var all: [String: [String]] = [:]
+        for try await record in try office.client("owner").dataset(dataset).scan() {
+            all[record.key] = record.fields.map { $0.value.text ?? "" } + ["\(record.modifiedAt?.rawValue ?? 0)"]
+        }
+        return all
+    }
+
+    @Test func theDownloadedWorkbookGoesBackUnchanged() async throws {
+        let before = try await stored()
+        let form = try await clerk.open("/en/datasets/ho").follow("Download for Excel")
+        let workbook = try await form.press("open", ["purpose": ["Rà soát"]]).page.body
+        let result = try await clerk.upload(workbook, to: "ho", others: "delete").commit()
+        #expect(["Written", "Rejected", "Deleted"].map(result.fact) == ["\(before.count)", "0", "0"])
+        #expect(try await stored().mapValues { $0.dropLast() } == before.mapValues { $0.dropLast() })
+    }
+
+    @Test func aWorkbookThatIsOlderThanAColleaguesChangeIsWarnedOf() async throws {
+        let workbook = try await clerk.get("/en/datasets/xa/records.xlsx").body
+        #expect(try await !clerk.upload(workbook, to: "xa").text.contains("undo a colleague"))
+        // The workbook has its time to the second.
+        try await Task.sleep(for: .seconds(2))
+        try await clerk.upload(workbook, to: "xa").commit()
+        #expect(try await clerk.upload(workbook, to: "xa").text.contains("undo a colleague"))
+    }
+
+    @Test func aFileWithTwoBadRowsIsAskedAboutCheckedAndWrittenOnce() async throws {
+        let before = try await stored()
+        let sent = file(
+            "Số CCCD,Xã,Ngày đăng ký,Vốn,Ghi chú", "024000000001,tan-yen,3/4/2026,5,a",
+            "024000000002,tan-yen,5/6/2026,x,b",
+            "024000000003,sai,7/8/2026,7,c")
+        var page = try await clerk.upload(sent, to: "ho", others: "delete")
+        for (text, answer) in [
+            ("Leave out the column “Ghi chú”", "ignore=Ghi%20ch%C3%BA"), ("March or in April", "dates=dmy"),
+        ] {
+            #expect(
+                page.text.contains(text) && page.page.html.contains(answer) && !page.text.contains("--"), "\(page.text)"
+            )
+            page = try await page.press("check", ["answer": page["answer"] + [answer]])
+        }
+        #expect(["To be written", "Rejected", "To be deleted"].map(page.fact) == ["2", "1", "0"])
+        #expect(page.rows("sample").first == ["024000000001", "tan-yen", "2026-04-03", "5"])
+        #expect(try await stored() == before)
+
+        let check = page
+        async let doubleClick = check.commit()
+        let result = try await page.commit()
+        #expect(try await doubleClick.text == result.text)
+        #expect(["Written", "Rejected", "Deleted"].map(result.fact) == ["1", "2", "0"])
+        #expect(result.rows("rejects").map { $0.prefix(2) } == [["3", "Vốn"], ["4", "Xã"]])
+        #expect(try await result.follow("Download this list").page.body.starts(with: "PK".utf8))
+        try await page.commit()
+        let changed = try await stored().filter { before[$0.key] != $0.value }
+        let values = try #require(changed["024000000001"])
+        #expect(changed.count == 1 && values.dropLast() == ["Chủ hộ 1", "tan-yen", "2026-04-03", "5"])
+        #expect(result.text.contains("log indexes \(values[4]) to \(values[4])"))
+    }
+
+    @Test func onlyTheDeletionsThatWereShownAndTypedAreMade() async throws {
+        try office.load("kin", ["key,finding", "A1,a", "A2,b", "A3,c"])
+        #expect(try await !clerk.upload(file("key,finding"), to: "kin", others: "delete").has(button: "commit"))
+        let stale = try await clerk.upload(file("key,finding", "A1,d"), to: "kin", others: "delete")
+        _ = try await stale.press("language")
+        let check = try await stale.press("commit", ["deletions": ["2"]])
+        #expect(check.text.contains("out of date") && check.text.contains("lacks 2 of 3 records"))
+        for typed in ["", "3"] {
+            #expect(try await check.press("commit", ["deletions": [typed]]).faults == ["deletions"])
+        }
+        try office.load("kin", ["key,finding", "A3,changed", "A4,new"])
+        #expect(try await check.commit(["deletions": ["2"]]).fact("Deleted") == "1")
+        #expect(try await stored("kin").mapValues { $0[0] } == ["A1": "d", "A3": "changed", "A4": "new"])
+    }
+
+    @Test func aKeyThatIsStoredWithALineBreakGetsNoTwin() async throws {
+        let path = office.cluster.folder + "/exact.csv"
+        try Files.write("key,name\n\"Xã\nMới\",a\n", to: path)
+        try office.cluster.command(["import", "xa", "-f", path, "--exact"], as: "owner")
+        try await clerk.upload(file("key,name", "\"Xã\nMới\",b", "\"Xã\nKhác\",c"), to: "xa").commit()
+        let found = try await stored("xa").filter { $0.key.hasPrefix("Xã") }
+        #expect(found.mapValues { $0[0] } == ["Xã\nMới": "b", "Xã Khác": "c"])
+    }
+
+    @Test func refusedUploadsChangeNothing() async throws {
+        let before = try await stored()
+        let sent = file("cccd,name", "024000000001,Sai")
+        let colleague = Person(port: clerk.port, token: try office.token("colleague"))
+        let reader = try await office.clerk("owner", records: "read")
+        let diskless = try await office.clerk("owner", records: "write", more: "[files]\nfolder = \"missing\"")
+        let refusals: [(Person, String)] = [
+            (try office.person("owner"), "Page not found"), (reader, "Page not found"),
+            (diskless, "no space for the file"),
+            (Person(port: clerk.port, token: try office.token("tax")), "Page not found"), (colleague, "Only a clerk"),
+        ]
+        for (person, text) in refusals { #expect(try await person.upload(sent, to: "ho").text.contains(text)) }
+        #expect(try await clerk.upload(sent, to: "ho", site: "same-site").text.contains("came from another site"))
+        #expect(
+            try await clerk.upload(Array(repeating: 65, count: 8 << 20), to: "ho").text.contains("larger than 1 MB"))
+
+        let check = try await clerk.upload(sent, to: "ho")
+        let answers = check.answers + [("step", "commit")]
+        #expect(try await clerk.post(check.path, [("answer", "whole=true")]).status == 400)
+        #expect(try await clerk.post(check.path.replacing("/ho/", with: "/kin/"), answers).status == 410)
+        try office.apply(
+            "{kind: principal, agency: owner, code: colleague, clerk: true}",
+            "{kind: principal, agency: owner, code: owner, clerk: false}")
+        #expect(try await colleague.post(check.path, answers).text.contains("no longer here"))
+        #expect(try await check.press("commit").status == 403)
+        #expect(try await stored() == before)
+    }
+}
+
+@Suite struct WaitingFileTests {
+    private let owner = WaitingFiles.Owner(principal: "a/b", person: "An", dataset: "d")
+    private let resources = UploadResources(fileBytes: 1)
+
+    private func add(to files: WaitingFiles) throws -> String {
+        let content = try UploadedFile(in: resources)
+        try content.write([0])
+        return files.add(SentFile(content: content, removesOthers: false), for: owner)
+    }
+
+    /// The disk's budget has room for four.
+    @Test func aThirdFileFreesTheFirst() throws {
+        let files = WaitingFiles()
+        let ids = try (0..<6).map { _ in try add(to: files) }
+        #expect(ids.filter { files.phase(of: $0, for: owner) != nil } == Array(ids.suffix(2)))
+    }
+
+    @Test func aFileEndsWithItsLifetime() async throws {
+        let files = WaitingFiles(lifetime: .milliseconds(1))
+        let id = try add(to: files)
+        try await until("the file is gone") { files.phase(of: id, for: owner) == nil }
+    }
+}
