@@ -115,7 +115,8 @@ for name in n4 n1; do
     # A transport that has just started sends the note of the last piece at once.
     until_done has_sent_all $name
     expect on $name systemctl restart kho-archive
-    until_done far check --one-way --download "$machines/$name/var/backups/kho/ends" far:kho-archive/ends
+    until_done far check --one-way --download --include '/ends/pieces/**' "$machines/$name/var/backups/kho" \
+        far:kho-archive
 done
 for name in n1 n3 n4 q1 q2; do power_off $name; done
 expect on n2 systemctl stop khod
