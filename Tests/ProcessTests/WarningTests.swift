@@ -40,6 +40,8 @@ extension ProcessTests {
                 kho: granted fields: name
                 kho: every record
                 kho: valid without an end
+                kho: warning: the last agreement, reads-\(mark), had a condition that this one lacks
+                kho: warning: the last agreement, reads-\(mark), did not give: write
                 kho: warning: the consumer can add, change and delete records
                 kho: warning: the agreement has no last day; --until sets one
 
