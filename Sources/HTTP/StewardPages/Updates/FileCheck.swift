@@ -40,7 +40,13 @@ struct FileCheck: Sendable {
     let dryRun: FileUpload.Outcome
     /// Nil if other records stay, as they do beside any reject.
     let mirror: MirrorPlan?
-    let downloadTime: Int64?
+    /// Nil unless a record was changed after the file was downloaded.
+    let laterChange: (downloaded: Int64, changed: Int64)?
+
+    /// An import reads keys, which the disclosure log has if they are personal.
+    static var context: RequestContext {
+        RequestContext(purpose: HTTPGateway.Words.of(.vietnamese).say("Update from a file"))
+    }
 
     var deletions: Int { mirror?.surplus.count ?? 0 }
     var goodRows: Int { dryRun.progress.read - dryRun.progress.rejected }
@@ -66,7 +72,23 @@ struct FileCheck: Sendable {
         return .success(
             FileCheck(
                 dataset: dataset, answers: answers, assumptions: input.assumptions, kept: input.kept, dryRun: dryRun,
-                mirror: mirror, downloadTime: file.downloadTime))
+                mirror: mirror, laterChange: try await change(after: file, in: dataset, as: caller)))
+    }
+
+    private static func change(after file: SentFile, in dataset: DatasetDescription, as caller: Caller)
+        async throws(Problem) -> (downloaded: Int64, changed: Int64)?
+    {
+        guard let downloaded = file.downloadTime else { return nil }
+        let next = downloaded + 1_000
+        if let last = dataset.summary?.figures?.changedAt { return last >= next ? (downloaded, last) : nil }
+        // Only a dataset with a description keeps the time of its last change.
+        do throws(KhoError) {
+            let options = ReadOptions(fields: [], context: context)
+            for try await record in caller.client.scan(dataset.id, Selection(), options) {
+                if let time = record.modifiedTime?.milliseconds, time >= next { return (downloaded, time) }
+            }
+        } catch { throw caller.problem(error) }
+        return nil
     }
 }
 

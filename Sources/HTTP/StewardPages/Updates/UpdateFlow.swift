@@ -122,10 +122,9 @@ struct UpdateFlow {
         }
     }
 
-    /// An import reads keys, which the disclosure log has if they are personal.
     private func upload(_ view: DatasetView, _ answers: [String]) throws(Problem) -> FileUpload {
-        let context = RequestContext(purpose: HTTPGateway.Words.of(.vietnamese).say("Update from a file"))
-        return FileUpload(
-            view: view, caller: visit.caller.lasting, arguments: try FileQuestion.arguments(answers), context: context)
+        FileUpload(
+            view: view, caller: visit.caller.lasting, arguments: try FileQuestion.arguments(answers),
+            context: FileCheck.context)
     }
 }

@@ -63,9 +63,7 @@ struct UpdateReport {
     }
 
     private func laterChange(_ check: FileCheck) -> HTML {
-        guard let downloaded = check.downloadTime, let changed = check.dataset.summary?.figures?.changedAt,
-            changed >= downloaded + 1_000
-        else { return "" }
+        guard let (downloaded, changed) = check.laterChange else { return "" }
         let (then, later) = (words.time(downloaded), words.time(changed))
         return Markup.warning(
             words.say(
