@@ -123,7 +123,7 @@ import Records
         try await faults.strike(.clock(.leader), .kill(.follower)) { [self] in
             try await site.kho("cluster upgrade --yes", repeating: [1, 2])
         }
-        try await waitForLevel(4)
+        try await waitForLevel(Int64(Level.newest.rawValue))
     }
 
     private func waitForLevel(_ level: Int64) async throws {

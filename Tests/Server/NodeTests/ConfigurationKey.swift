@@ -193,6 +193,12 @@ struct ConfigurationKey {
             and loopback addresses in `url` and `listen.address`.
             """),
         Self(
+            "steward.records", .described("none"),
+            """
+            `"read"` adds [tables and files](../sharing/steward-pages.md#records-in-the-browser) to the pages for \
+            stewards, and `"write"` uploads too.
+            """),
+        Self(
             "steward.sign_out", .described("none"),
             """
             The address that ends the proxy's session. With the table `[steward]`, even an empty one, the instance \
@@ -217,6 +223,11 @@ struct ConfigurationKey {
             .value(#""Open data of the province's agencies: read, search and download, free of charge.""#),
             "The site's description in English."),
         Self("site.publisher", .value(#""Kho dữ liệu số dùng chung của tỉnh""#), "The site's publisher."),
+        Self("site.province", .described("none"), "The province's name, above that of the site."),
+        Self("site.emblem", .described("none"), "A PNG or JPEG file of at most 1 MiB, shown beside the names."),
+        Self(
+            "site.colour", .described("blue"),
+            "The colour of links and buttons, such as `\"#a3170f\"`. One that is too light to read is refused."),
         Self("log.requests", .value("true"), "Whether each answer writes a line to standard output."),
     ]
 }
