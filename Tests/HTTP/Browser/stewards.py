@@ -13,6 +13,7 @@ from office.person import Person
 from office.repository import day, prepare
 from office.sign_on import SignOn
 from rig import Rig, check
+from selenium.webdriver.common.keys import Keys
 
 NAMES = {"owner": "Cán bộ Tài chính", "tax": "Cán bộ Thuế", "clerk": "Văn thư"}
 PEOPLE = """
@@ -49,7 +50,8 @@ def ask(tax: Person, *, looks: bool = False) -> str:
         tax.press("check")
         check("the faults of an empty form have the focus", len(tax.browser.texts(".faults:focus a")), 4)
         look("propose-faults")
-    tax.tick("consumer", "system")
+    # Tab reaches only the first of a group of radio buttons.
+    tax.type('input[name="consumer"]', Keys.ARROW_DOWN)
     tax.tick("field", "name", "commune")
     tax.tick("action", "get", "scan", "write")
     tax.type("#purpose", "Quản lý thuế hộ kinh doanh tại xã Tân Yên")
