@@ -156,6 +156,7 @@ extension ComparisonPlan {
     static let table = ComparisonPlan(
         alone: ["first-import", large], engines: [1_000_000, 10_000_000],
         goals: ProvinceAims.goals + [
+            defaultRate(s1x1, 0), defaultRate(s64x1, 0.85), defaultRate(s16x16, 0), defaultRate(s64x64, 0),
             near(sharedRate(s1x1, 1.0)), near(sharedRate(s64x1, 1.0)), sharedRate(s16x16, 1.25), sharedRate(s64x64, 1.6),
             processorTime(s64x1), processorTime(s16x16), processorTime(s64x64),
             reported("redis", "GET by field mask, read lease, in the clear for redis", s1x1), reported("redis", "GET by field mask, read lease, in the clear for redis", s64x1),
@@ -218,6 +219,17 @@ extension ComparisonPlan {
         var (goal, lines) = against(strongestOf: single, "GET by field mask, read lease", "lgsp-lookup", shape, atLeast)
         goal.isJudged = { $0 == nil }
         return (goal, lines)
+    }
+
+    /// The same in the default read mode. Valkey has one way to read, so its runs serve both.
+    private static func defaultRate(_ shape: LoadShape, _ atLeast: Double) -> (Goal, [Line]) {
+        let own = Line(target: "kho", workload: "lgsp-lookup-read-index", shape: shape)
+        let peers = single.map { Line(target: $0, workload: "lgsp-lookup", shape: shape) }
+        var goal = Goal(name: "GET by field mask, ReadIndex, \(shape)", atLeast: atLeast, unit: "×", peers: peers) { medians in
+            medians.strongest(of: peers).map { medians.ratios(own, $0) } ?? []
+        }
+        goal.isJudged = { $0 == nil }
+        return (goal, [own] + peers)
     }
 
     /// A GET takes at most Valkey's processor time, with the servers on one processor. The ratio is turned round: more is better, as everywhere.

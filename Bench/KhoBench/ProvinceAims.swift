@@ -15,8 +15,8 @@ enum ProvinceAims {
             medians in workloads.compactMap { medians.queryNodeBytes[$0] }.max().map { [300e6 / max(1, $0)] } ?? []
         }
         return [
-            ratio(lease, single, atLeast: 3), ratio(lease, pipelined, atLeast: 4), ratio(lease, open),
             ratio(readIndex, single), ratio(readIndex, pipelined), ratio(readIndex, open),
+            ratio(lease, single, atLeast: 3), ratio(lease, pipelined, atLeast: 4), ratio(lease, open),
             (memory, [Line(target: "kho", workload: lease, shape: pipelined)]),
         ]
     }

@@ -4,19 +4,15 @@
 
 citizens_url() { echo "http://127.0.0.1:${port[$1]}/v1/datasets/citizens"; }
 
-read_mode() { kho cluster configure --read-mode "$1" --admin-endpoints "$nodes" "${admin[@]}" >/dev/null; }
-
-# province SIDE [SECONDS], by lease and beside 50 updates a second.
+# province SIDE [SECONDS], beside 50 updates a second.
 province() {
     local length=${2:-$seconds}
-    read_mode lease
     shuf -r -i "0-$((citizens - 1))" -n $((50 * length)) | xargs printf "url = $(citizens_url "$1")/records/%012d\n" |
         curl -sSf --fail-early --rate 50/s -K - -X PATCH -H @all.header \
             --json "$(printf '{"fields":{"note":"%070d"}}' $RANDOM)" &
     wrk -t1 -c64 "-d${length}s" --timeout 30s -s "$here/province/requests.lua" "$(citizens_url "$1")" \
         -- "$citizens" "${round:-0}" | figures "$1" province-
     wait $!
-    read_mode read-index
 }
 
 # Reads answers, and prints a line for each record: caller, case, end user, key and person.

@@ -52,7 +52,7 @@ import Testing
 
     @Test func itsAimsComeFirstAndItsRunsShareOneLoadOfData() {
         var plan = ComparisonPlan.table
-        #expect(plan.goals.prefix(7).map(\.atLeast) == [3, 4, 0, 0, 0, 0, 1])
+        #expect(plan.goals.prefix(7).map(\.atLeast) == [0, 0, 0, 3, 4, 0, 1])
         plan.keepAims(of: "province")
         #expect(plan.goals.count == 7)
         plan.addEarlierBuild()
