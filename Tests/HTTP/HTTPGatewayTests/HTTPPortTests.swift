@@ -23,6 +23,11 @@ import Wire
 
         func respond(to request: WebRequest) async -> WebResponse {
             let path = request.target.path
+            if path[0] == "header" {
+                var response = WebResponse(status: .noContent)
+                response.headers.add(name: "Echo", value: path[1])
+                return response
+            }
             guard let count = Int(path[0]) else {
                 let bytes = request.target.query.first.flatMap { Int($0.name) }
                 return WebResponse(
@@ -38,6 +43,7 @@ import Wire
             }
         }
 
+        func isShort(_ request: WebRequest) -> Bool { request.target.path[0] == "x" }
         func refuse(_ problem: Problem) -> WebResponse { problem.response(url: "") }
         func ended(_ answer: EndedAnswer) { ends.withLock { $0.append(answer.isWhole) } }
     }
@@ -92,6 +98,25 @@ import Wire
         let (port, number) = try await start()
         let text = await exchange(number, "GET \(url) HTTP/1.1\r\nHost: a\r\n\r\n").text
         #expect(text.hasPrefix("HTTP/1.1 400 ") && text.contains("URL") && text.contains("escape"), "\(text)")
+        await port.stop()
+    }
+
+    @Test func noTextEndsAHeaderField() async throws {
+        let (port, number) = try await start()
+        let request = "GET /header/a%0D%0AX:%00b%0A%0D%0A%CC%81 HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"
+        let text = await exchange(number, request).text
+        #expect(text.utf8.starts(with: "HTTP/1.1 204 No Content\r\nEcho: a  X: b   \u{301}\r\nDate: ".utf8), "\(text)")
+        await port.stop()
+    }
+
+    /// Most of them are refused without a task, and the last one is no HTTP.
+    @Test func pipelinedRequestsAreAnsweredInTheirOrder() async throws {
+        let (port, number) = try await start()
+        let urls = ["/x?1", "/1", "/x?70000"] + Array(repeating: "/%", count: 1_500) + ["/header/a", "/x?2"]
+        let requests = urls.map { "GET \($0) HTTP/1.1\r\nHost: a\r\n\r\n" }.joined()
+        let answer = await exchange(number, requests + "?")
+        let statuses = answer.text.split(separator: "HTTP/1.1 ").compactMap { Int($0.prefix(3)) }
+        #expect(statuses == [200, 200, 200] + Array(repeating: 400, count: 1_500) + [204, 200, 400])
         await port.stop()
     }
 

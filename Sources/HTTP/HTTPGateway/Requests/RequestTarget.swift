@@ -30,6 +30,7 @@ package struct RequestTarget: Equatable, Sendable {
         let end = rest.firstIndex(of: UInt8(ascii: "?")) ?? rest.endIndex
         let parts = rest[rest.index(after: rest.startIndex)..<end]
         var path: [String] = []
+        path.reserveCapacity(6)
         for part in parts.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false) {
             path.append(try Self.decoded(part, plusIsSpace: false))
         }
@@ -55,6 +56,9 @@ package struct RequestTarget: Equatable, Sendable {
     }
 
     private static func decoded(_ part: ArraySlice<UInt8>, plusIsSpace: Bool) throws(RequestFault) -> String {
+        if part.allSatisfy({ $0 < 0x80 && $0 != UInt8(ascii: "%") && $0 != UInt8(ascii: "+") }) {
+            return String(decoding: part, as: UTF8.self)
+        }
         guard let text = PercentEncoding.decoded(part, plusIsSpace: plusIsSpace) else {
             throw .invalid(
                 "the URL must be UTF-8, and each % in it followed by two hexadecimal digits; write %25 for %")

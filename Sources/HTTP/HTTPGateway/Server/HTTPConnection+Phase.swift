@@ -1,4 +1,5 @@
 import Core
+import NIOCore
 
 /// Where a connection is between a request and its answer.
 extension HTTPConnection {
@@ -14,11 +15,15 @@ extension HTTPConnection {
     }
 
     struct Outgoing {
-        /// The answer without its body, which the channel has.
-        let response: WebResponse
+        let status: UInt
+        let note: AnswerNote
+        /// Held until the last byte was taken.
+        let permit: ConcurrencyPermit?
         let began: MonotonicTime
-        /// Whether the connection closes after this answer.
-        let closes: Bool
-        var bytes = 0
+        let encoder: ResponseEncoder
+        /// Bytes of the body so far.
+        var bytes: Int = 0
+        /// What is sent at the answer's end: all of a small one, or the last chunk.
+        var tail: ByteBuffer = ByteBuffer()
     }
 }

@@ -1,22 +1,21 @@
 import Core
-import Glibc
 import NIOCore
 import NIOHTTP1
-import NIOSSL
 import ServerSockets
 
 /// A connection's requests and answers, one after the other. Used on its event loop only.
 ///
-/// NIO's handlers before it take bytes apart: they refuse what is no HTTP, and hold back a second request until the
-/// first is answered.
+/// NIO's decoder before it takes bytes apart, and refuses what is no HTTP. The socket is read while a request is
+/// answered, since to stop and to go on would be two system calls. That ends when a second request really comes.
 final class HTTPConnection: ChannelDuplexHandler {
     typealias InboundIn = HTTPServerRequestPart
-    typealias OutboundIn = HTTPServerResponsePart
-    typealias OutboundOut = HTTPServerResponsePart
+    typealias OutboundIn = Never
 
     private let responder: any Responder
     private let settings: PortSettings
+    private let executor: LoopExecutor
     private var context: ChannelHandlerContext?
+    private var output: AnswerOutput?
     private var phase = Phase.idle
     /// When the phase began; when the reader last took something.
     private var since = MonotonicTime.now()
@@ -24,25 +23,29 @@ final class HTTPConnection: ChannelDuplexHandler {
     private var headCame: MonotonicTime?
     private var head: HTTPRequestHead?
     /// NIO's parser reads nothing after a request for another protocol, such as Java's client makes of its first ones.
-    private var isLastRead: Bool { head?.method == .CONNECT || head?.headers.contains(name: "Upgrade") == true }
+    private var isLastRead: Bool = false
+    /// The request has come whole, and its answer has not ended. What comes meanwhile waits in `pipelined`.
+    private var owesAnswer: Bool = false
+    private var pipelined: CircularBuffer<Result<HTTPServerRequestPart, HTTPParserError>> = .init(initialCapacity: 0)
+    private var isTakingPipelined: Bool = false
     private var body = ByteBuffer()
     /// The body, if it is taken while it comes.
     private var incoming: IncomingBody?
-    /// The channel would read on, and nobody wants more of the body yet.
+    /// The channel would read on, and nobody wants more yet.
     private var isReadHeld = false
     /// Bytes of the body, or of the answer, that count in `settings.bodies`.
     private var counted = 0
     private var task: Task<Void, Never>?
     /// The answer that goes out.
     private var current: Outgoing?
-    /// The system resets the connection when it is closed.
-    private var isReset = false
     /// Whether the whole answer is written, and ends when the reader has taken most of it.
     private var endsWhenWritable = false
     private var tick: Scheduled<Void>?
     private var progress = ReaderProgress()
 
-    init(responder: any Responder, settings: PortSettings) {
+    init(responder: any Responder, settings: PortSettings, decoder: ChannelHandlerContext) {
+        output = AnswerOutput(decoder: decoder)
+        executor = LoopExecutor(decoder.eventLoop)
         self.responder = responder
         self.settings = settings
     }
@@ -71,9 +74,17 @@ final class HTTPConnection: ChannelDuplexHandler {
         if let current { tell(current, isWhole: false) }
         current = nil
         context = nil
+        output = nil
+        pipelined.removeAll()
+    }
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        // At a stop, any other connection ends with its answer, or has its time to close.
+        if event is ChannelShouldQuiesceEvent, phase == .idle { close() }
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
+        if owesAnswer, let error = error as? HTTPParserError { return pipelined.append(.failure(error)) }
         guard let error = error as? HTTPParserError, phase != .closing, phase != .answering else {
             return context.close(promise: nil)
         }
@@ -88,8 +99,36 @@ final class HTTPConnection: ChannelDuplexHandler {
     }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        switch unwrapInboundIn(data) {
-        case let .head(head): received(head, context)
+        let part = unwrapInboundIn(data)
+        if owesAnswer || !pipelined.isEmpty { pipelined.append(.success(part)) } else { take(part) }
+    }
+
+    /// The channel asks for more whenever it has handed on what there was.
+    func read(context: ChannelHandlerContext) {
+        isReadHeld =
+            !pipelined.isEmpty || owesAnswer && isLastRead || phase == .receiving && incoming?.isAwaited == false
+        if !isReadHeld { context.read() }
+    }
+
+    // MARK: Requests
+
+    /// A request that is refused at once ends within this call, and must not recurse into it.
+    private func takePipelined() {
+        guard !isTakingPipelined, let context else { return }
+        isTakingPipelined = true
+        while !owesAnswer, let next = pipelined.popFirst() {
+            switch next {
+            case let .success(part): take(part)
+            case let .failure(error): if phase != .closing { errorCaught(context: context, error: error) }
+            }
+        }
+        isTakingPipelined = false
+        if isReadHeld { read(context: context) }
+    }
+
+    private func take(_ part: HTTPServerRequestPart) {
+        switch part {
+        case let .head(head): received(head)
         case var .body(part):
             guard phase == .receiving else { return }
             if incoming != nil {
@@ -104,20 +143,20 @@ final class HTTPConnection: ChannelDuplexHandler {
             if body.readableBytes == 0 { body = part } else { body.writeBuffer(&part) }
         case .end:
             guard phase == .receiving else { return }
+            owesAnswer = true
             enter(.answering)
             if incoming == nil { answer() } else { incoming?.finish(.success(())) }
         }
     }
 
-    // MARK: Requests
-
-    private func received(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
+    private func received(_ head: HTTPRequestHead) {
         guard phase == .idle else { return }
         enter(.receiving)
         headCame = since
         var head = head
         head.uri = responder.repaired(head.uri)
         self.head = head
+        isLastRead = head.method == .CONNECT || head.headers.contains(name: "Upgrade")
         guard head.uri.utf8.count <= Limits.webURLBytes else { return refuse(.urlTooLong) }
         if head.version.minor > 0, responder.needsHost {
             guard head.headers.count(where: { $0.name.equalsIgnoringCase("host") }) == 1 else { return refuse(.hosts) }
@@ -134,11 +173,10 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     /// Sends `100 Continue` to a client that waits for it.
     private func askForBody() {
-        guard let context, head?.headers.first(name: "expect")?.equalsIgnoringCase("100-continue") == true else {
+        guard let output, head?.headers.first(name: "expect")?.equalsIgnoringCase("100-continue") == true else {
             return
         }
-        let go = HTTPResponseHead(version: .http1_1, status: .continue)
-        context.writeAndFlush(wrapOutboundOut(.head(go)), promise: nil)
+        output.send(ResponseEncoder.goOn)
     }
 
     private func answer() {
@@ -152,11 +190,11 @@ final class HTTPConnection: ChannelDuplexHandler {
         } catch { return write(responder.refuse(Problem(error))) }
         request.bodySeconds = since.nanoseconds(since: headCame ?? since) / 1_000_000_000
         if incoming != nil { request.incoming = BodyReader(connection: own) }
-        task = Task { [responder, request] in
+        task = Task(executorPreference: responder.isShort(request) ? executor : nil) { [responder, request] in
             let response = await responder.respond(to: request)
-            let writer = BodyWriter(connection: own)
             own.eventLoop.execute { own.value.write(response) }
             guard case let .stream(body) = response.body, request.method != .HEAD else { return }
+            let writer = BodyWriter(connection: own)
             do {
                 try await body(writer)
                 try await writer.finish()
@@ -187,14 +225,6 @@ final class HTTPConnection: ChannelDuplexHandler {
         counted = 0
     }
 
-    // MARK: Bodies that are taken while they come
-
-    /// The channel asks for more whenever it has handed on what there was.
-    func read(context: ChannelHandlerContext) {
-        isReadHeld = phase == .receiving && incoming?.isAwaited == false
-        if !isReadHeld { context.read() }
-    }
-
     /// Requests the body's next piece.
     func read(into piece: EventLoopPromise<ByteBuffer?>) {
         guard let context, let isFirst = incoming?.isUntouched else {
@@ -214,63 +244,53 @@ final class HTTPConnection: ChannelDuplexHandler {
         // Some are answered before their body has come.
         let isEarly = phase == .receiving && incoming != nil
         if isEarly { enter(.answering) }
-        guard phase == .answering, let context else { return }
+        guard phase == .answering, let output else { return }
         forgetBody()
         if case let .bytes(bytes) = response.body, bytes.readableBytes > Self.smallBytes {
             guard settings.bodies.add(bytes.readableBytes) else { return refuse(.overBudget) }
             counted = bytes.readableBytes
         }
-        var head = HTTPResponseHead(version: .http1_1, status: response.status, headers: response.headers)
-        head.headers.add(name: "Date", value: HTTPDate.now())
-        let isOld = self.head?.version.minor == 0, isHead = self.head?.method == .HEAD
-        var keeps =
-            !isEarly && !response.closes && self.head?.isKeepAlive == true && !isLastRead && !settings.isStopping
-        if case .stream = response.body, !isHead {
-            // HTTP/1.0 has no chunks: such an answer ends with its connection.
-            if isOld { keeps = false } else { head.headers.add(name: "Transfer-Encoding", value: "chunked") }
-        }
-        if !keeps {
-            head.headers.add(name: "Connection", value: "close")
-        } else if isOld {
-            head.headers.add(name: "Connection", value: "keep-alive")
-        }
-        var rest = response
-        rest.body = .bytes(ByteBuffer())
-        current = Outgoing(response: rest, began: since, closes: !keeps)
+        let encoder = ResponseEncoder(response, to: head, mustClose: isEarly || isLastRead || settings.isStopping)
+        var answer = Outgoing(
+            status: response.status.code, note: response.note, permit: response.permit, began: since, encoder: encoder)
         since = .now()
         switch response.body {
-        case let .bytes(bytes):
-            if response.status != .noContent, response.status != .notModified {
-                head.headers.add(name: "Content-Length", value: "\(bytes.readableBytes)")
-            }
-            context.write(wrapOutboundOut(.head(head)), promise: nil)
-            if bytes.readableBytes > 0, !isHead {
-                current?.bytes = bytes.readableBytes
-                context.write(wrapOutboundOut(.body(.byteBuffer(bytes))), promise: nil)
-            }
-            endAnswer()
-        case .stream:
+        case let .bytes(bytes) where encoder.hasBody && bytes.readableBytes > Self.smallBytes:
+            answer.bytes = bytes.readableBytes
+            output.write(encoder.head(of: response, reserving: 0))
+            output.write(bytes)
+        case let .bytes(bytes) where encoder.hasBody:
+            answer.bytes = bytes.readableBytes
+            answer.tail = encoder.head(of: response, reserving: answer.bytes)
+            answer.tail.writeImmutableBuffer(bytes)
+        case .stream where encoder.hasBody:
+            if encoder.isChunked { answer.tail = ResponseEncoder.lastChunk }
+            current = answer
             // HTTP/1.0 has no last chunk: whatever ends this program before the answer's end has to reset the
             // connection.
-            if !isHead { resetsAtEnd(true) }
-            context.writeAndFlush(wrapOutboundOut(.head(head)), promise: nil)
-            if isHead { endAnswer() }
+            self.output?.resetsAtEnd(true)
+            return output.send(encoder.head(of: response, reserving: 0))
+        case .bytes, .stream: answer.tail = encoder.head(of: response, reserving: 0)
         }
+        current = answer
+        endAnswer()
     }
 
     /// Writes a piece of a stream. `done` succeeds when the connection has taken it.
     func write(_ bytes: ByteBuffer, done: EventLoopPromise<Void>) {
-        guard phase == .answering, current != nil, let context else { return done.fail(ChannelError.ioOnClosedChannel) }
+        guard phase == .answering, current != nil, let output else { return done.fail(ChannelError.ioOnClosedChannel) }
         current?.bytes += bytes.readableBytes
-        context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(bytes))), promise: done)
+        guard current?.encoder.isChunked == true else { return output.send(bytes, done: done) }
+        output.write(ResponseEncoder.chunkHead(bytes.readableBytes))
+        output.write(bytes)
+        output.send(ResponseEncoder.lineEnd, done: done)
     }
 
     /// Everything of the answer was written. Its end lets the next request in, so it waits until the reader has taken
     /// most: otherwise a client that sends requests and reads no answers would fill the memory.
     func endAnswer() {
         guard phase == .answering, let current, let context else { return }
-        // TLS keeps what is not flushed, and the channel does not know of it. A small answer goes out together with its
-        // end.
+        // TLS keeps what is not flushed, and the channel does not know of it.
         if current.bytes > Self.smallBytes || !context.channel.isWritable { context.flush() }
         if context.channel.isWritable { return writeEnd() }
         endsWhenWritable = true
@@ -278,74 +298,45 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     private func writeEnd() {
         endsWhenWritable = false
-        resetsAtEnd(false)
+        output?.resetsAtEnd(false)
         forgetBody()
-        guard let context, let current else { return }
-        let own = NIOLoopBound((connection: self, answer: current), eventLoop: context.eventLoop)
-        let done = context.eventLoop.makePromise(of: Void.self)
-        done.futureResult.whenComplete { result in
-            let (connection, answer) = own.value
-            if case .success = result {
-                connection.tell(answer, isWhole: true)
-            } else {
-                connection.tell(answer, isWhole: false)
-            }
+        guard let output, let answer = current.take() else { return }
+        let closesAtOnce = settings.isStopping && owesAnswer
+        let done = output.context.eventLoop.makePromise(of: Void.self)
+        done.futureResult.assumeIsolatedUnsafeUnchecked().whenComplete { [self] result in
+            if case .success = result { tell(answer, isWhole: true) } else { tell(answer, isWhole: false) }
+            if closesAtOnce { close() }
         }
-        self.current = nil
+        output.send(answer.tail, done: done)
+        endRequest(closes: answer.encoder.closes || closesAtOnce)
+    }
+
+    private func endRequest(closes: Bool) {
+        guard let output else { return }
         task = nil
         head = nil
-        // The next request may arrive within the call.
-        enter(current.closes ? .closing : .idle)
-        context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: done)
-        if current.closes { closeSoon() }
+        owesAnswer = false
+        enter(closes ? .closing : .idle)
+        if closes { output.close(afterMilliseconds: settings.timeouts.closingMilliseconds) }
+        takePipelined()
     }
 
     private func tell(_ answer: Outgoing, isWhole: Bool) {
         responder.ended(
             EndedAnswer(
-                status: answer.response.status.code, note: answer.response.note, bytes: answer.bytes,
-                began: answer.began,
-                isWhole: isWhole))
+                status: answer.status, note: answer.note, bytes: answer.bytes, began: answer.began, isWhole: isWhole))
     }
 
     /// A stream broke off, and its reader must not take it for the whole: there is no last chunk. A reset would discard
     /// what is still on its way, but HTTP/1.0 has no other sign.
     func breakOff() {
-        guard phase == .answering, let current, head?.version.minor != 0 else { return abandon() }
-        resetsAtEnd(false)
-        tell(current, isWhole: false)
-        (self.current, task) = (nil, nil)
-        enter(.closing)
-        closeSoon()
-    }
-
-    /// Resets the connection, and TLS says no goodbye.
-    private func abandon() {
-        guard let context else { return }
-        resetsAtEnd(true)
-        let tls = try? context.pipeline.syncOperations.context(handlerType: NIOSSLServerHandler.self)
-        (tls ?? context).close(promise: nil)
-    }
-
-    private func resetsAtEnd(_ isSo: Bool) {
-        guard isSo != isReset else { return }
-        isReset = isSo
-        let option = linger(l_onoff: isSo ? 1 : 0, l_linger: 0)
-        _ = (context?.channel as? any SocketOptionProvider)?.setSoLinger(option)
-    }
-
-    /// Ends the connection after what was written. If it closed while bytes are still coming, the system would take the
-    /// answer back: so the caller has some time to end it, from when the answer has gone out. `checkTimeouts` drops a
-    /// reader that takes nothing.
-    private func closeSoon() {
-        guard let context else { return }
-        let own = NIOLoopBound(self, eventLoop: context.eventLoop)
-        let hasGone = context.eventLoop.makePromise(of: Void.self)
-        hasGone.futureResult.whenComplete { _ in
-            let timeouts = own.value.settings.timeouts
-            own.eventLoop.scheduleTask(in: .milliseconds(Int64(timeouts.closingMilliseconds))) { own.value.close() }
+        guard let output else { return }
+        guard phase == .answering, head?.version.minor != 0, let answer = current.take() else {
+            return output.abandon()
         }
-        context.close(mode: .output, promise: hasGone)
+        self.output?.resetsAtEnd(false)
+        tell(answer, isWhole: false)
+        endRequest(closes: true)
     }
 
     // MARK: Time
@@ -367,7 +358,7 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     /// Ends what takes too long.
     private func checkTimeouts() {
-        guard let context else { return }
+        guard let context, let output else { return }
         let silent = MonotonicTime.now().milliseconds(since: since)
         let latest = ReaderProgress(of: context.channel)
         if latest.waitingBytes > 0 {
@@ -375,7 +366,7 @@ final class HTTPConnection: ChannelDuplexHandler {
             if latest != progress {
                 since = .now()
             } else if silent > Double(settings.timeouts.stallMilliseconds) {
-                return abandon()
+                return output.abandon()
             }
             progress = latest
             return arm()

@@ -120,13 +120,11 @@ package final class HTTPPort: Sendable {
             var limits = NIOHTTPDecoderLimitConfiguration()
             limits.maxHeaderFieldSize = Limits.webHeaderBytes
             limits.maxHeaderListSize = Limits.webHeaderBytes
-            var encoder = HTTPResponseEncoder.Configuration()
-            // It would end the answer to a HEAD with a last chunk, and send chunks to HTTP/1.0.
-            encoder.automaticallySetFramingHeaders = false
-            try pipeline.configureHTTPServerPipeline(
-                withPipeliningAssistance: true, withErrorHandling: false, withOutboundHeaderValidation: false,
-                withEncoderConfiguration: encoder, withDecoderLimitConfiguration: limits)
-            try pipeline.addHandler(HTTPConnection(responder: responder, settings: settings))
+            let decoder = ByteToMessageHandler(
+                HTTPRequestDecoder(leftOverBytesStrategy: .dropBytes, limitConfiguration: limits))
+            try pipeline.addHandler(decoder)
+            try pipeline.addHandler(
+                HTTPConnection(responder: responder, settings: settings, decoder: pipeline.context(handler: decoder)))
         }
     }
 
@@ -135,7 +133,6 @@ package final class HTTPPort: Sendable {
         settings.stop()
         try? await listener.withLock { $0.take() }?.close()
         let open = connections.withLock { Array($0.values) }
-        // NIO's handler for pipelining closes a connection that waits for a request, and others after their answers.
         for channel in open { channel.pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent()) }
         for channel in open { try? await channel.closeFuture.get() }
     }

@@ -9,6 +9,8 @@ package protocol Responder: Sendable {
     func repaired(_ uri: String) -> String
     /// Whether the request is answered while its body comes: `WebRequest.incoming` gives it then.
     func readsBody(of head: HTTPRequestHead) -> Bool
+    /// Whether the answer takes so little processor time that it can be made on the connection's event loop.
+    func isShort(_ request: WebRequest) -> Bool
     /// Answers a request. The task is cancelled when its connection ends.
     func respond(to request: WebRequest) async -> WebResponse
     /// The answer to a malformed request, which `problem` explains.
@@ -21,6 +23,7 @@ extension Responder {
     package var needsHost: Bool { true }
     package func repaired(_ uri: String) -> String { uri }
     package func readsBody(of head: HTTPRequestHead) -> Bool { false }
+    package func isShort(_ request: WebRequest) -> Bool { false }
 }
 
 /// What the log and the metrics record of a finished answer.

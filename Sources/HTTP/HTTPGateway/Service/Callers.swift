@@ -7,8 +7,7 @@ import Wire
 /// Identifies callers by the tokens of their requests.
 package final class Callers: Sendable {
     private struct State {
-        /// The callers by token. Tokens are ASCII, so that equal texts are equal bytes.
-        var callers: [String: Entry] = [:]
+        var callers: [Token: Entry] = [:]
         var loads: [String: PrincipalLoad] = [:]
         var uses: UInt64 = 0
 
@@ -20,6 +19,23 @@ package final class Callers: Sendable {
             for (principal, load) in loads
             where load.isIdle && !callers.values.contains(where: { $0.caller.load === load }) {
                 loads[principal] = nil
+            }
+        }
+    }
+
+    /// A token that equals only the same bytes. Its hash is of the signature's end, however long it is.
+    private struct Token: Hashable {
+        let text: String
+
+        static func == (a: Token, b: Token) -> Bool {
+            var (a, b) = (a.text, b.text)
+            return a.withUTF8 { a in b.withUTF8 { b in a.span.bytes.order(b.span.bytes) == 0 } }
+        }
+
+        func hash(into hasher: inout Hasher) {
+            var text = text
+            text.withUTF8 {
+                hasher.combine(bytes: UnsafeRawBufferPointer(UnsafeBufferPointer(rebasing: $0.suffix(16))))
             }
         }
     }
@@ -58,20 +74,20 @@ package final class Callers: Sendable {
 
     /// The caller that a token names, wherever the request had it.
     package func caller(token: String, lateSeconds: UInt64 = 0) async throws(Problem) -> Caller {
-        guard token.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else { throw .tokenRefused }
         let known = state.withLock { state -> Caller? in
-            guard lateSeconds == 0, let caller = state.callers[token]?.caller, !caller.isOver else { return nil }
+            guard lateSeconds == 0, let index = state.callers.index(forKey: Token(text: token)) else { return nil }
             state.uses += 1
-            state.callers[token]?.lastUse = state.uses
-            return caller
+            state.callers.values[index].lastUse = state.uses
+            return state.callers.values[index].caller
         }
-        if let known { return known }
+        if let known, !known.isOver { return known }
+        guard token.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else { throw .tokenRefused }
         let permit = try strangers.request()
         defer { withExtendedLifetime(permit) {} }
         let client = client.as(.token(token)).withGrace(milliseconds: lateSeconds * 1_000)
         let principal: String
         do throws(KhoError) { principal = try await client.identity().principal } catch {
-            state.withLock { $0.callers[token] = nil }
+            state.withLock { $0.callers[Token(text: token)] = nil }
             throw Problem(error, hasToken: true)
         }
         // No other request may have this one's grace.
@@ -108,7 +124,7 @@ package final class Callers: Sendable {
             state.loads[principal] = load
             let caller = Caller(kind: .token, client: client, principal: principal, load: load)
             state.uses += 1
-            if let token { state.callers[token] = Entry(caller: caller, lastUse: state.uses) }
+            if let token { state.callers[Token(text: token)] = Entry(caller: caller, lastUse: state.uses) }
             return caller
         }
     }

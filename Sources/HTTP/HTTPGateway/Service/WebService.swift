@@ -7,6 +7,8 @@ import NIOHTTP1
 
 /// Answers requests about the repository: who asks, what the URL stands for, and the answer's head.
 package final class WebService: Responder {
+    private static let shortBodyBytes: Int = 4 << 10
+
     /// What links and errors begin with, without a slash at the end.
     let url: String
     let base: BasePath
@@ -40,6 +42,13 @@ package final class WebService: Responder {
         self.timeouts = timeouts
         uploads = UploadResources(fileBytes: fileBytes)
         self.log = log
+    }
+
+    /// Single records and pages of records. Files, web pages and large bodies are not.
+    package func isShort(_ request: WebRequest) -> Bool {
+        let path = base.local(request.target).path
+        return path.count >= 4 && path[0] == "v1" && (path[3] == "records" || path[3] == "query")
+            && request.body.readableBytes <= Self.shortBodyBytes
     }
 
     package func respond(to request: WebRequest) async -> WebResponse {
