@@ -15,6 +15,9 @@ package struct EncodedOperation {
     /// Whether all of its strings are known to be storable without Unicode's tables (`TextRules.isPlain`).
     let hasPlainStrings: Bool
 
+    /// All of its bytes. Kind, dataset and the key's length come before the key.
+    package var range: Range<Int> { key.lowerBound - 7..<fields.upperBound }
+
     /// See `WriteOperation.concernsErasure`.
     package var concernsErasure: Bool { isErasure || noErasureAfter != nil }
 

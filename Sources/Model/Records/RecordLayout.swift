@@ -85,7 +85,7 @@ extension Value {
             out.write(value.scale)
             out.write(value.unscaled)
         case let .date(value): out.write(value.day)
-        case let .string(text): out.write(raw: Array(text.utf8))
+        case var .string(text): text.withUTF8 { out.bytes.append(contentsOf: $0) }
         case let .bytes(bytes): out.write(raw: bytes)
         case let .list(texts):
             out.write(UInt16(texts.count))

@@ -165,7 +165,7 @@ extension Schema {
 
 extension FieldDefinition {
     /// The rule that the value breaks, if any. Goes by the value and the field alone.
-    func broken(by value: Value, at level: Level) -> SchemaRule? {
+    package func broken(by value: Value, at level: Level) -> SchemaRule? {
         switch value {
         case .withheld, .masked: return .notStorable
         case .null: return required ? .required : nil

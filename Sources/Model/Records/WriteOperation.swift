@@ -115,8 +115,7 @@ public struct WriteOperation: Equatable, Sendable {
         }
         out.write(UInt16(fields.count))
         for field in fields {
-            out.write(field.id.rawValue)
-            out.write(field.value.kind?.rawValue ?? 0)
+            out.write(inMemory: (field.id.rawValue.bigEndian, field.value.kind?.rawValue ?? 0))
             out.write(field.value.encodedLength)
             field.value.encodeContent(into: &out)
         }

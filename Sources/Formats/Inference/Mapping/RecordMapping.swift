@@ -34,7 +34,7 @@ package struct RecordMapping: Sendable {
     package private(set) var reading: Reading
     /// Makes the key where no column has it.
     var joinedKey: JoinedKey?
-    private var cells: CellReader
+    private var columns: [ColumnMapping] = []
     /// Fields that a record must have although the file lacks their column.
     private let required: [FieldDefinition]
     private let repeated: KeyHashes?
@@ -49,21 +49,28 @@ package struct RecordMapping: Sendable {
         self.names = names
         self.reading = reading
         self.repeated = repeated
-        cells = CellReader(reading: reading)
         required = requiresAll ? names.schema.fields.filter(\.required) : []
+        mapColumns()
     }
 
-    mutating func keep(_ keys: [[UInt8]]) { reading.storedKeys.formUnion(keys) }
+    mutating func keep(_ keys: [[UInt8]]) {
+        reading.storedKeys.formUnion(keys)
+        mapColumns()
+    }
+
+    private mutating func mapColumns() {
+        columns = reading.columns.map { ColumnMapping($0, of: reading, names: names) }
+    }
 
     /// Adds columns that the file named only now, as objects of JSON may.
     package mutating func add(columns: ArraySlice<Reading.Column>) {
         reading.columns += columns
         check = nil
-        cells = CellReader(reading: reading)
+        self.columns += columns.map { ColumnMapping($0, of: reading, names: names) }
     }
 
     package mutating func map(_ row: FileRow) -> Outcome {
-        var draft = Draft(line: row.line)
+        var draft = RecordDraft(line: row.line)
         if let reject = wrongWidth(row) { return .rejected([reject]) }
         if reading.totalLine > 0, row.line == reading.totalLine {
             draft.reject(names.keyName, .missingKey, "the row looks like the total of the others")
@@ -72,25 +79,12 @@ package struct RecordMapping: Sendable {
         do throws(KeyText.Failure) { draft.key = try joinedKey?.key(of: row) } catch {
             draft.reject(names.keyName, error.rule, error.message)
         }
-        row.bytes.withUnsafeBytes { bytes in
-            for (index, column) in reading.columns.enumerated() {
-                let cell =
-                    index < row.cells.count
-                    ? row.cells[index] : FileCell(kind: reading.isJSON ? .missing : .null, start: 0, end: 0)
-                let text = UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end])
-                switch column.target {
-                case .none: continue
-                case .unknown where cell.kind == .missing: continue
-                case .unknown:
-                    let message = SchemaRule.unknownField.text + names.hint(column.name)
-                    draft.reject(column.name, .schema(.unknownField), message)
-                case .key: takeKey(cell.kind, text, column, into: &draft)
-                case let .field(field):
-                    guard cell.kind != .missing else { continue }
-                    do throws(CellReader.Failure) {
-                        take(try cells.value(cell.kind, text, for: field, in: column), for: field, into: &draft)
-                    } catch { draft.reject(field.name, error.rule, error.message) }
-                }
+        draft.values.reserveCapacity(columns.count)
+        let absent = FileCell(kind: reading.isJSON ? .missing : .null, start: 0, end: 0)
+        row.bytes.withUnsafeBytes { [columns] bytes in
+            for (index, column) in columns.enumerated() {
+                let cell = index < row.cells.count ? row.cells[index] : absent
+                column.take(cell.kind, UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end]), into: &draft)
             }
         }
         return finish(draft)
@@ -113,48 +107,8 @@ package struct RecordMapping: Sendable {
             line: row.line, rule: .cells, message: "the line has \(row.cells.count) cells, but the header has \(width)")
     }
 
-    // MARK: One record
-
-    /// A record in progress: what was found, and what is wrong with it.
-    private struct Draft {
-        let line: Int
-        var key: [UInt8]?
-        var values: [(FieldID, Value)] = []
-        var rejects: [Reject] = []
-
-        init(line: Int) { self.line = line }
-
-        mutating func reject(_ column: String?, _ rule: Reject.Rule, _ message: String) {
-            rejects.append(Reject(line: line, column: column, rule: rule, message: message))
-        }
-    }
-
-    private func takeKey(
-        _ kind: FileCell.Kind, _ text: UnsafeRawBufferPointer, _ column: Reading.Column, into draft: inout Draft
-    ) {
-        // Files one after the other have several headers.
-        if !reading.isExact, !reading.isJSON, text.trimmed.elementsEqual(column.name.utf8) {
-            return draft.reject(names.keyName, .missingKey, "the row names the columns again")
-        }
-        if column.isDamaged, let damage = LetterDamage.of(text.trimmed) {
-            return draft.reject(names.keyName, .damagedText, damage.sentence)
-        }
-        do throws(KeyText.Failure) {
-            draft.key = try KeyText(reading: reading, digits: column.digits).key(kind, text)
-        } catch { draft.reject(names.keyName, error.rule, error.message) }
-    }
-
-    private func take(_ value: Value, for field: FieldDefinition, into draft: inout Draft) {
-        do throws(SchemaViolation) {
-            try names.schema.check([(field.id, value)], complete: false)
-            draft.values.append((field.id, value))
-        } catch {
-            draft.reject(field.name, .schema(error.rule), error.rule.text)
-        }
-    }
-
     /// Checks what concerns the record as a whole.
-    private mutating func finish(_ draft: consuming Draft) -> Outcome {
+    private mutating func finish(_ draft: consuming RecordDraft) -> Outcome {
         for field in required where !draft.values.contains(where: { $0.0 == field.id }) {
             guard !draft.rejects.contains(where: { $0.column == field.name }) else { continue }
             draft.reject(field.name, .schema(.required), SchemaRule.required.text)

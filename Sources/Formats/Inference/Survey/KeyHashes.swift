@@ -18,6 +18,9 @@ package struct KeyHashes: Equatable, Sendable {
         isSorted = true
     }
 
+    /// Not generic, since another module would then hash byte by byte through a protocol.
+    package func contains(_ key: [UInt8]) -> Bool { contains(key[...]) }
+
     package func contains(_ key: some Sequence<UInt8>) -> Bool {
         let hash = Self.hash(key)
         var (low, high) = (0, hashes.count)

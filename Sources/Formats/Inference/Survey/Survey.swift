@@ -213,7 +213,7 @@ struct Survey {
             widths[more] += 1
         }
         row.bytes.withUnsafeBytes { bytes in
-            totalLine = isTotal(row, bytes) ? row.line : 0
+            totalLine = !layout.isJSON && Self.isTotal(row, bytes, keyColumn, roles) ? row.line : 0
             for (index, cell) in row.cells.enumerated() {
                 let text = UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end])
                 guard index < columns.count else {
@@ -247,11 +247,14 @@ struct Survey {
     }
 
     /// Whether the row has the word for a total instead of a key, and besides only numbers or counts: `3 cơ sở`.
-    private func isTotal(_ row: FileRow, _ bytes: UnsafeRawBufferPointer) -> Bool {
+    /// It is static, since a method would copy the whole survey for each row.
+    private static func isTotal(
+        _ row: FileRow, _ bytes: UnsafeRawBufferPointer, _ keyColumn: Int?, _ roles: [Reading.Column]
+    ) -> Bool {
         func text(_ cell: FileCell) -> UnsafeRawBufferPointer {
             UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end]).trimmed
         }
-        guard !layout.isJSON, let keyColumn, keyColumn < row.cells.count, Words.isTotal(text(row.cells[keyColumn]))
+        guard let keyColumn, keyColumn < row.cells.count, Words.isTotal(text(row.cells[keyColumn]))
         else { return false }
         return !zip(roles, row.cells).contains { column, cell in
             guard let kind = column.target.field?.kind, ![.int64, .double, .decimal].contains(kind) else {
