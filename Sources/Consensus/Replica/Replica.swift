@@ -139,6 +139,9 @@ package final class Replica: Sendable {
     /// Milliseconds since the state here was known to be current; nil if it never was.
     package var stalenessMilliseconds: UInt64? { barriers.stalenessMilliseconds }
 
+    /// Whether large writes should wait, since the state's file would grow by all that they write.
+    package var isCheckpointBehind: Bool { applyLane.isCheckpointBehind }
+
     // MARK: The archive
 
     /// Answers with the next committed entries and their digests; with nil if the replica has stopped, or has not

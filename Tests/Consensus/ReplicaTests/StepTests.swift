@@ -26,7 +26,7 @@ import Testing
 
     private func begin(at node: NodeID, of cluster: ReplicaCluster) throws -> Mailbox<ProposalResult> {
         let answer = Mailbox<ProposalResult>()
-        try #require(cluster.replicas[node]).propose(step: step) { answer.post($0) }
+        try #require(cluster.replicas[node]).propose(step: step) { answer.post($0[0]) }
         return answer
     }
 
@@ -117,6 +117,18 @@ import Testing
         for _ in 0..<10 { try #require(isApplied(try begin(at: leader, of: cluster))) }
     }
 
+    @Test func stepsComeInGroupsOnceEveryMemberTakesThem() throws {
+        let (cluster, leader) = try cluster()
+        func proposed() throws -> Int? {
+            let answer = Mailbox<Int>()
+            try #require(cluster.replicas[leader]).propose(step: step, stepsMax: 16) { answer.post($0.count) }
+            return answer.take(atMostNanoseconds: 20_000_000_000)?.first
+        }
+        #expect(try proposed() == 1, "no member has reported yet")
+        cluster.replicas[query]?.pauseBetweenSteps(milliseconds: 0, isWithoutClients: true)
+        try cluster.wait("a group") { try proposed() == 16 }
+    }
+
     @Test func aStepThatWaitsIsRefusedWhenItsLeaderStops() throws {
         let (cluster, leader) = try cluster()
         let waiting = try stall(cluster, leader)
@@ -139,7 +151,9 @@ import Testing
 
     @Test func questionsAndReportsKeepTheirBytes() throws {
         let question = ReplicaMessage.stepQuestion(LogPosition(index: LogIndex(7), term: Term(2)))
-        for (message, kind) in [(question, UInt8(12)), (.stepReport(LogIndex(7)), 13)] {
+        for (message, kind) in [
+            (question, UInt8(12)), (.stepReport(LogIndex(7)), 13), (.stepReport(LogIndex(7), takesGroups: true), 13),
+        ] {
             #expect(message.encoded().first == kind)
             #expect(try ReplicaMessage(decoding: message.encoded()) == message)
         }

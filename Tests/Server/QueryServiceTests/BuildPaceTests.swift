@@ -3,6 +3,17 @@ import Testing
 @testable import QueryService
 
 @Suite struct BuildPaceTests {
+    @Test(arguments: [(1, 0), (0, 1)]) func oneReadOrWriteEndsTheGroups(reads: Int, writes: Int) {
+        var pace = BuildPace()
+        for _ in 0...BuildPace.quietSamplesMin {
+            #expect(!pace.isWithoutClients)
+            pace.take(lag: 0, reads: 0, writes: 0)
+        }
+        #expect(pace.isWithoutClients)
+        pace.take(lag: 0, reads: reads, writes: writes)
+        #expect(!pace.isWithoutClients)
+    }
+
     @Test func lateReadsSlowTheBuildAndALateLoopWithoutReadsDoesNot() {
         var pace = BuildPace()
         for _ in 0..<10 { pace.take(lag: 9_000_000, reads: 50) }

@@ -58,6 +58,14 @@ import Wire
         #expect(abs(begun - 10 * WritePace.bytesPerSecondMin) <= bytes)
     }
 
+    @Test func aCheckpointThatIsBehindLetsOneWriteASecondBegin() {
+        var writes = LargeWrites(pace: WritePace())
+        let begun = (UInt64(1_001)...2_900).count { tick in
+            writes.admit(bytes: 1 << 20, at: MonotonicTime(nanoseconds: tick * WritePace.interval), isCheckpointBehind: true)
+        }
+        #expect(begun == 10)
+    }
+
     // MARK: The loop
 
     private func large(_ number: Int, _ houses: DatasetID) -> WriteOperation {

@@ -29,6 +29,11 @@ final class ApplyLane: LaneWork {
     /// Operations of entries that are applied at once, though nobody waits for them: enough for pages and sessions that several of them change, and so few that others hardly wait for a
     /// processor meanwhile and the entries are still in its caches (docs/internals/performance.md).
     private static let portionOperations = 512
+    /// What a step of a build counts in a portion, so that a whole group is one and is sorted together.
+    private static let stepOperations: Int = portionOperations / Limits.indexGroupSteps
+
+    /// Bytes of entries from which a transaction counts as an import's.
+    private static let importBytes: Int = 1 << 20
 
     private let lane: Lane<Item>
     private let context: ReplicaContext
@@ -68,6 +73,9 @@ final class ApplyLane: LaneWork {
 
     /// Whether writing that can wait should, since it would make the state's file grow; for any thread.
     var wouldGrowFile: Bool { checkpoints.isBehind || machine.isHeldByReader }
+
+    /// Whether the file grows by each page that is written, until the checkpoint in progress ends; for any thread.
+    var isCheckpointBehind: Bool { checkpoints.isBehind && context.shortages.checkpoint == nil }
 
     /// Measures the state's space for the loop, once readers see this index.
     func measureSpace(at index: LogIndex) {
@@ -262,7 +270,7 @@ final class ApplyLane: LaneWork {
             }
             guard !isDamaged.value else { return }
             unseen.value.due = unseen.value.isEmpty ? due : min(unseen.value.due, due)
-            unseen.value.unappliedOperations += load.operations - unseen.value.load.operations
+            unseen.value.unappliedOperations += entry.isIndexStep ? Self.stepOperations : load.operations - unseen.value.load.operations
             unseen.value.load = load
             unseen.value.unapplied.append(entry)
             (unseen.value.last, unseen.value.time) = (entry.index, entry.time)
@@ -318,6 +326,10 @@ final class ApplyLane: LaneWork {
         space.value.measureIfDue()
         waiters.value.passed(last)
         context.report(.applied(last))
+        // A storage node's transactions of an import are so large that a few of them would double the file.
+        if !options.isWaitedFor, bytes >= Self.importBytes, machine.writtenBytes - written >= options.checkpointBytes {
+            checkpoints.waitForCurrent()
+        }
     }
 
     /// What the state says; nil if it has turned out to be damaged, and others can send theirs. After an error it has nothing left that readers do not see.

@@ -72,6 +72,9 @@ final class CheckpointLane: LaneWork {
         try taken(body)
     }
 
+    /// Waits for one that is being taken, at its own pace.
+    func waitForCurrent() { taking.withLock { _ in } }
+
     private func taken(_ body: () throws(StoreError) -> Void) throws(StoreError) {
         var failure: StoreError?
         taking.withLock { _ in

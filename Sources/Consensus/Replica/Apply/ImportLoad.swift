@@ -23,7 +23,7 @@ struct ImportLoad {
     mutating func note(_ entries: [LogEntry], _ context: ReplicaContext) {
         let isWaitedFor: Bool = context.options.isWaitedFor
         let large: Int = entries.reduce(0) { $0 + ($1.payload.count >= Self.largeEntryBytes ? $1.payload.count : 0) }
-        guard large > 0 || isWaitedFor && entries.contains(where: Self.isIndexStep) else { return }
+        guard large > 0 || isWaitedFor && entries.contains(where: \.isIndexStep) else { return }
         last = context.host.now()
         bytes += large
         guard isWaitedFor, !isBack else { return }
@@ -43,11 +43,14 @@ struct ImportLoad {
             context.host.giveMemoryBack()
         }
     }
+}
 
-    private static func isIndexStep(_ entry: LogEntry) -> Bool {
+extension LogEntry {
+    var isIndexStep: Bool {
         // No write is so short, so none is decoded here.
-        guard entry.kind == .command, entry.payload.count < 16, case .indexStep? = try? Command(decoding: entry.payload)
-        else { return false }
+        guard kind == .command, payload.count < 16, case .indexStep? = try? Command(decoding: payload) else {
+            return false
+        }
         return true
     }
 }

@@ -9,7 +9,7 @@ enum ReplicaEvent: Sendable {
 
     case propose([[UInt8]], ProposalCompletion)
     case proposeMembership(Membership, @Sendable (ProposalResult) -> Void)
-    case proposeStep([UInt8], @Sendable (ProposalResult) -> Void)
+    case proposeStep(StepProposal)
     case transferLeadership(NodeID?, @Sendable (TransferResult) -> Void)
     case drain(Bool)
     /// A read barrier, and when it was asked for.
@@ -30,7 +30,7 @@ enum ReplicaEvent: Sendable {
     /// Readers see the log through this index.
     case applied(LogIndex)
     /// A step of a long job is applied here: one that this node has proposed, or one that the leader has asked about.
-    case stepApplied(LogPosition)
+    case stepApplied(LogPosition, steps: Int)
     case stepReached(LogIndex)
     indirect case spaceMeasured(StateSpace, CostModel)
     /// What the state is at a mark of the log's time.
@@ -65,7 +65,8 @@ enum ReplicaEvent: Sendable {
     func refuse(_ context: ReplicaContext) {
         switch self {
         case let .propose(payloads, completion): completion(payloads.map { _ in .refused(.notLeader) })
-        case let .proposeMembership(_, completion), let .proposeStep(_, completion): completion(.refused(.notLeader))
+        case let .proposeMembership(_, completion): completion(.refused(.notLeader))
+        case let .proposeStep(step): step.completion([.refused(.notLeader)])
         case let .transferLeadership(_, completion): completion(.refused(.notLeader))
         case let .read(_, completion): completion(.noQuorum)
         case let .inspect(completion): context.finalStatus.ask(completion)

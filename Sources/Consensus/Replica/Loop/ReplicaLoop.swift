@@ -136,7 +136,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         installing?(false)
         rewrite?.answer(.failure(.stopped))
         for event in putOff { event.refuse(context) }
-        steps.next?.completion(.refused(.notLeader))
+        steps.next?.completion([.refused(.notLeader)])
         giveUpForwarded { _ in true }
         for id in reads.keys.sorted() { fail(id) }
         for id in askers.keys.sorted() { refuse(id, .notLeader) }
@@ -194,8 +194,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         switch event {
         case let .propose(payloads, completion): propose(payloads, completion)
         case let .proposeMembership(membership, completion): propose(membership, completion)
-        case let .proposeStep(payload, completion): propose(step: payload, completion)
-        case let .stepApplied(position): applied(step: position)
+        case let .proposeStep(step): propose(step)
+        case let .stepApplied(position, count): applied(steps: count, through: position)
         case let .stepReached(index): reached(step: index)
         case let .transferLeadership(node, completion): transferLeadership(to: node, completion)
         case let .drain(draining):
@@ -257,7 +257,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
             clocks.hear(wall, from: node, askedAt: askedAt)
             compareClocks()
         case let .stepQuestion(position): answer(stepQuestion: position)
-        case let .stepReport(index): hear(stepApplied: index, from: node)
+        case let .stepReport(index, takesGroups): hear(stepApplied: index, takesGroups: takesGroups, from: node)
         case .snapshotBegin, .snapshotChunk, .snapshotEnd: break
         }
     }

@@ -2,11 +2,18 @@ import Core
 import Raft
 import Synchronization
 
+/// The next step of a long job, which may be repeated as a group.
+struct StepProposal: Sendable {
+    let payload: [UInt8]
+    let stepsMax: Int
+    let completion: ProposalCompletion
+}
+
 /// What the loop keeps for the steps of a long job.
 struct Steps {
     var pace = StepPace()
     /// The step that waits for slow members.
-    var next: (payload: [UInt8], completion: @Sendable (ProposalResult) -> Void)?
+    var next: StepProposal?
     var askedAt = MonotonicTime(nanoseconds: 0)
     var reports = StepReports()
 }
@@ -17,9 +24,14 @@ extension ReplicaLoop {
     /// After this time a request or its answer counts as lost.
     private static let askAgainMilliseconds: UInt64 = 500
 
-    func propose(step payload: [UInt8], _ completion: @escaping @Sendable (ProposalResult) -> Void) {
-        guard steps.next == nil else { return completion(.refused(.busy)) }
-        steps.next = (payload, completion)
+    /// A group writes each page once for all of its steps, but occupies the apply lane for as long as they all take.
+    private var takesGroups: Bool {
+        space.hasSpaceForGroups && (!options.isWaitedFor || context.isWithoutClients.load(ordering: .relaxed))
+    }
+
+    func propose(_ step: StepProposal) {
+        guard steps.next == nil else { return step.completion([.refused(.busy)]) }
+        steps.next = step
         proposeNextStep()
     }
 
@@ -33,13 +45,13 @@ extension ReplicaLoop {
 
     // MARK: The leader
 
-    func applied(step: LogPosition) {
-        steps.pace.note(applied: step)
+    func applied(steps count: Int, through last: LogPosition) {
+        for _ in 0..<min(count, Limits.indexGroupWeight) { steps.pace.note(applied: last) }
         ask(core.followers.filter(\.isActive).map(\.id))
     }
 
-    func hear(stepApplied index: LogIndex, from node: NodeID) {
-        steps.pace.hear(applied: index, from: node)
+    func hear(stepApplied index: LogIndex, takesGroups: Bool, from node: NodeID) {
+        steps.pace.hear(applied: index, takesGroupsAt: takesGroups ? host.now() : nil, from: node)
         proposeNextStep()
     }
 
@@ -50,16 +62,19 @@ extension ReplicaLoop {
     }
 
     private func proposeNextStep() {
-        guard let (payload, completion) = steps.next else { return }
+        guard let step = steps.next else { return }
         let leads = core.status.role == .leader
         if leads, applyLane.wouldGrowFile || !steps.pace.laggards(among: core.followers).isEmpty { return }
         steps.next = nil
-        guard leads else { return completion(.refused(.notLeader)) }
-        propose([payload]) { [context] results in
-            let result = results[0]
+        guard leads else { return step.completion([.refused(.notLeader)]) }
+        let isGroup = takesGroups && steps.pace.allTakeGroups(core.followers, at: host.now())
+        propose(Array(repeating: step.payload, count: isGroup ? step.stepsMax : 1)) { [context] results in
             // Before the caller can bring the next one.
-            if case .applied(_, let position) = result { context.report(.stepApplied(position)) }
-            completion(result)
+            for case .applied(_, let position) in results.reversed() {
+                context.report(.stepApplied(position, steps: results.count))
+                break
+            }
+            step.completion(results)
         }
     }
 
@@ -90,20 +105,27 @@ extension ReplicaLoop {
 
     private func report(step index: LogIndex) {
         let leader = core.status.leader
-        if leader != .none, leader != options.node { context.send(.stepReport(index), to: leader) }
+        if leader != .none, leader != options.node {
+            context.send(.stepReport(index, takesGroups: takesGroups), to: leader)
+        }
     }
 }
 
 extension Replica {
     /// Replicates one step of a long job, and answers once it is applied here. The step waits while a member that
     /// answers is `StepPace.aheadMax` steps behind. Only the leader can, and one step at a time; others are refused.
-    package func propose(step payload: [UInt8], _ completion: @escaping @Sendable (ProposalResult) -> Void) {
-        guard !isDamaged else { return completion(.refused(.notLeader)) }
-        context.report(.proposeStep(payload, completion))
+    ///
+    /// - Parameter stepsMax: the step is proposed so many times if every member takes groups.
+    package func propose(step payload: [UInt8], stepsMax: Int = 1, _ completion: @escaping ProposalCompletion) {
+        guard !isDamaged else { return completion([.refused(.notLeader)]) }
+        context.report(.proposeStep(StepProposal(payload: payload, stepsMax: stepsMax, completion: completion)))
     }
 
     /// From now on this member reports steps at least so far apart, which slows the leader's job to that pace.
-    package func pauseBetweenSteps(milliseconds: UInt64) {
+    ///
+    /// - Parameter isWithoutClients: nobody would wait here for a group of steps.
+    package func pauseBetweenSteps(milliseconds: UInt64, isWithoutClients: Bool = false) {
+        context.isWithoutClients.store(isWithoutClients, ordering: .relaxed)
         context.stepPauseMilliseconds.store(milliseconds, ordering: .relaxed)
     }
 }

@@ -7,10 +7,12 @@ import Raft
 struct StepPace {
     /// Steps that the leader may have applied and a member has not reported.
     static let aheadMax = 8
+    /// For so long a member's report that it takes groups holds.
+    private static let consentMilliseconds: UInt64 = 2_000
 
     /// The last `aheadMax` steps, ascending.
     private var steps: [LogPosition] = []
-    private var reports: [(node: NodeID, index: LogIndex)] = []
+    private var reports: [(node: NodeID, index: LogIndex, takesGroupsAt: MonotonicTime?)] = []
 
     /// The last step that the leader has applied.
     var newest: LogPosition? { steps.last }
@@ -20,16 +22,24 @@ struct StepPace {
         if steps.count > Self.aheadMax { steps.removeFirst() }
     }
 
-    mutating func hear(applied index: LogIndex, from node: NodeID) {
+    mutating func hear(applied index: LogIndex, takesGroupsAt: MonotonicTime?, from node: NodeID) {
         let before = reported(by: node)
         reports.removeAll { $0.node == node }
-        reports.append((node, max(before, index)))
+        reports.append((node, max(before, index), takesGroupsAt))
     }
 
     /// The members that the next step waits for. One that does not answer the leader holds nothing up.
     func laggards(among followers: [FollowerStatus]) -> [NodeID] {
         guard steps.count == Self.aheadMax else { return [] }
         return followers.filter { $0.isActive && reported(by: $0.id) < steps[0].index }.map(\.id)
+    }
+
+    /// Whether every member that answers has just reported that it takes groups. Releases up to 0.5.0 never do.
+    func allTakeGroups(_ followers: [FollowerStatus], at now: MonotonicTime) -> Bool {
+        followers.filter(\.isActive).allSatisfy { follower in
+            guard let time = reports.first(where: { $0.node == follower.id })?.takesGroupsAt else { return false }
+            return now < time.adding(milliseconds: Self.consentMilliseconds)
+        }
     }
 
     private func reported(by node: NodeID) -> LogIndex { reports.first { $0.node == node }?.index ?? LogIndex(0) }

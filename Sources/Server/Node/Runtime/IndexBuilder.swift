@@ -47,6 +47,11 @@ final class IndexBuilder: Sendable {
                 }
                 if replica.raftStatus.role == .leader, await proposeRound() { continue }
             }
+            // Clients may have come before the next build begins.
+            if pace.isWithoutClients {
+                pace = BuildPace()
+                replica.pauseBetweenSteps(milliseconds: 0)
+            }
             try? await Task.sleep(for: Self.pause)
         }
     }
@@ -69,16 +74,21 @@ final class IndexBuilder: Sendable {
         let status: ReplicaStatus = await withCheckedContinuation { continuation in
             replica.status { continuation.resume(returning: $0) }
         }
-        let index = try? store.withReadView { view throws(StoreError) in
-            try view.nextIndexWork(isLowOnSpace: status.isLowOnSpace)
+        let work = try? store.withReadView { view throws(StoreError) -> (index: UInt32, stepsMax: Int)? in
+            guard let index = try view.nextIndexWork(isLowOnSpace: status.isLowOnSpace) else { return nil }
+            return (index, try view.groupSteps(of: index))
         }
-        guard let index else { return false }
-        let step = Command.indexStep(index: index).encoded()
-        for _ in 0..<Self.roundSteps {
-            let result = await withCheckedContinuation { continuation in
-                replica.propose(step: step) { continuation.resume(returning: $0) }
+        guard let work else { return false }
+        let step = Command.indexStep(index: work.index).encoded()
+        var steps = 0
+        while steps < Self.roundSteps {
+            let results = await withCheckedContinuation { continuation in
+                replica.propose(step: step, stepsMax: max(1, work.stepsMax - steps)) {
+                    continuation.resume(returning: $0)
+                }
             }
-            guard case .applied = result else { return false }
+            guard case .applied? = results.last else { return false }
+            steps += results.count
         }
         // A storage node shows readers what it has applied only when one of them asks.
         return await withCheckedContinuation { continuation in
@@ -89,7 +99,7 @@ final class IndexBuilder: Sendable {
     private func slowDown(for query: QueryServer, _ pace: inout BuildPace) async {
         for _ in 0..<Self.roundSamples where !Task.isCancelled {
             await pace.sample(query, loops: loops)
-            replica.pauseBetweenSteps(milliseconds: pace.pauseMilliseconds)
+            replica.pauseBetweenSteps(milliseconds: pace.pauseMilliseconds, isWithoutClients: pace.isWithoutClients)
         }
     }
 }

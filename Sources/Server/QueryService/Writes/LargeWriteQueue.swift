@@ -24,8 +24,11 @@ struct LargeWrites {
     init(pace: WritePace) { self.pace = pace }
 
     /// Whether a write may begin now; if so, its gap does. Gaps that are shorter than the timer's interval add up.
-    mutating func admit(bytes: Int, at now: MonotonicTime) -> Bool {
-        guard nextAt <= now.nanoseconds else { return false }
+    ///
+    /// - Parameter isCheckpointBehind: the write waits for the checkpoint, but hardly longer than `WritePace.waitMax`.
+    mutating func admit(bytes: Int, at now: MonotonicTime, isCheckpointBehind: Bool = false) -> Bool {
+        let delay = isCheckpointBehind ? WritePace.waitMax / UInt64(max(1, held.count)) : 0
+        guard nextAt + delay <= now.nanoseconds else { return false }
         nextAt =
             max(nextAt + WritePace.interval, now.nanoseconds) - WritePace.interval
             + pace.gap(after: bytes, waiting: held.count)
@@ -52,7 +55,7 @@ final class LargeWriteQueue {
         _ opcode: Opcode, stream: UInt32, body: RawSpan, from connection: ClientConnection, beside worker: LoopWorker
     ) throws(DecodingError) {
         setTimer(worker)
-        if largeWrites.held.isEmpty, largeWrites.admit(bytes: body.byteCount, at: loop.settings.clock()) {
+        if largeWrites.held.isEmpty, admit(bytes: body.byteCount, at: loop.settings.clock()) {
             return try handler.begin(opcode, stream: stream, body: body, from: connection)
         }
         loop.turnMetrics.largeWritesHeld += 1
@@ -63,6 +66,10 @@ final class LargeWriteQueue {
     /// Drops the writes of a connection that has ended.
     func dropAll(of connection: ClientConnection) {
         if !largeWrites.held.isEmpty { largeWrites.held.removeAll { $0.connection === connection } }
+    }
+
+    private func admit(bytes: Int, at now: MonotonicTime) -> Bool {
+        largeWrites.admit(bytes: bytes, at: now, isCheckpointBehind: loop.replica.isCheckpointBehind)
     }
 
     private func begin(_ write: LargeWrites.Held) {
@@ -91,7 +98,7 @@ final class LargeWriteQueue {
                 hasReaders: reads > largeWrites.reads || worker.hasArriving)
             (largeWrites.reads, largeWrites.isTimerSet) = (reads, false)
             let turn = loop.settings.clock()
-            while let write = largeWrites.held.first, largeWrites.admit(bytes: write.body.count, at: turn) {
+            while let write = largeWrites.held.first, admit(bytes: write.body.count, at: turn) {
                 largeWrites.held.removeFirst()
                 begin(write)
             }

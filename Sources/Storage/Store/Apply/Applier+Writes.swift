@@ -111,7 +111,7 @@ extension Applier {
     }
 
     /// The place of the first operation whose record one before it names. Keys that ascend, as in an import, are not sorted.
-    private static func firstRepeatedKey(_ operations: [EncodedOperation], in bytes: RawSpan) -> Int? {
+    static func firstRepeatedKey(_ operations: [EncodedOperation], in bytes: RawSpan) -> Int? {
         func order(_ a: Int, _ b: Int) -> Int {
             let (a, b) = (operations[a], operations[b])
             if a.dataset != b.dataset { return a.dataset < b.dataset ? -1 : 1 }

@@ -53,16 +53,21 @@ extension Applier {
 
     // MARK: One entry
 
+    /// - Parameter isAscending: the entry follows the one before closely, so the search begins at that one's leaf.
     func insert(
-        _ entry: PendingEntries.Entry, in bytes: RawSpan, intoIndexAt position: Int,
+        _ entry: PendingEntries.Entry, in bytes: RawSpan, intoIndexAt position: Int, isAscending: Bool = false,
         _ transaction: inout WriteTransaction
     ) throws(StoreError) {
         if try isShared(bytes.extracting(entry.unique), transaction) { statuses[position].status.duplicates += 1 }
         let key = bytes.extracting(entry.key)
         let value = IndexEntries.value(of: key)
-        do throws(LMDBError) { try transaction.put(databases[.indexes], key, value.span.bytes) } catch {
-            throw .environment(error)
-        }
+        do throws(LMDBError) {
+            if isAscending {
+                try transaction.set(databases[.indexes], key, value.span.bytes)
+            } else {
+                try transaction.put(databases[.indexes], key, value.span.bytes)
+            }
+        } catch { throw .environment(error) }
         let one = DatasetStatistics(records: 1, digest: RecordsDigest(key: key, record: value.span.bytes))
         var all = try statistics(of: .indexes, transaction)
         all.add(one)

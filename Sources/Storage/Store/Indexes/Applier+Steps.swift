@@ -4,7 +4,7 @@ import LMDB
 import Records
 
 /// Builds indexes and clears dropped ones, a step at a time. After every entry of the log, an index holds exactly the
-/// entries of the records up to its cursor.
+/// entries of the records up to its cursor, counting those in `gathered`.
 extension Applier {
     /// Entries that one step clears. They lie side by side, so they cost fewer pages than a step of a build.
     static let clearedEntries = 8 * Limits.indexStepRecords
@@ -57,6 +57,7 @@ extension Applier {
                 statuses.append((index.id, IndexStatus()))
                 let most = min(rest, Limits.indexStepRecords)
                 rest -= try build(index, of: dataset, at: statuses.count - 1, recordsMax: most, &transaction)
+                try insertGathered(&transaction)
             }
         }
         stagedEntries += Self.declaredRecords - rest
@@ -68,28 +69,34 @@ extension Applier {
         _ transaction: inout WriteTransaction
     ) throws(StoreError) -> Int {
         var status = statuses[position].status
-        let before = status.longKeys
-        let found = try collect(IndexKey(index, dataset.schema), dataset.id, &status, recordsMax, transaction)
+        var found = gathered.take() ?? GatheredEntries(position: position)
+        invariant(found.position == position, "entries of two indexes are gathered")
+        let passed = try collect(IndexKey(index, dataset.schema), dataset.id, &status, recordsMax, &found, transaction)
         statuses[position].status = status
-        let bytes = entries.bytes
-        for entry in found { try insert(entry, in: bytes.span.bytes, intoIndexAt: position, &transaction) }
+        gathered = found
+        guard status.isBuilt else { return passed }
+        try insertGathered(&transaction)
         // A damaged key may have misled the search for the cursor, or ended the dataset early.
-        if status.isBuilt,
-            try statuses[position].status.entries + status.longKeys != records(of: dataset.id, transaction)
-        {
+        if try statuses[position].status.entries + status.longKeys != records(of: dataset.id, transaction) {
             let what = "the status of index \(index.id) does not fit the records of dataset \(dataset.id)"
             throw .corrupt(path: "indexes", what: what)
         }
-        return found.count + Int(status.longKeys - before)
+        return passed
     }
 
-    /// Makes the entries of the records after the cursor in `entries`, and moves the cursor.
+    func insertGathered(_ transaction: inout WriteTransaction) throws(StoreError) {
+        guard let found = gathered.take() else { return }
+        let bytes = found.bytes
+        for entry in found.sorted() {
+            try insert(entry, in: bytes.span.bytes, intoIndexAt: found.position, isAscending: true, &transaction)
+        }
+    }
+
+    /// Makes the entries of the records after the cursor, and moves the cursor. Returns the number of these records.
     private func collect(
         _ layout: IndexKey, _ dataset: DatasetID, _ status: inout IndexStatus, _ recordsMax: Int,
-        _ transaction: borrowing WriteTransaction
-    ) throws(StoreError) -> [PendingEntries.Entry] {
-        entries.removeAll()
-        var found: [PendingEntries.Entry] = []
+        _ found: inout GatheredEntries, _ transaction: borrowing WriteTransaction
+    ) throws(StoreError) -> Int {
         var (records, bytes) = (0, 0)
         let (prefix, first) = (Self.key(dataset, []), Self.key(dataset, status.cursor + [0]))
         do {
@@ -97,7 +104,7 @@ extension Applier {
             var more = try cursor.seek(first.span.bytes)
             while more, cursor.key.starts(with: prefix) {
                 bytes += cursor.value.byteCount
-                guard records < recordsMax, records == 0 || bytes <= Limits.indexStepBytes else { return found }
+                guard records < recordsMax, records == 0 || bytes <= Limits.indexStepBytes else { return records }
                 let whole = cursor.key
                 let key = whole.extracting(prefix.count..<whole.byteCount)
                 let record = try RecordView(cursor.value)
@@ -105,7 +112,7 @@ extension Applier {
                 if key.byteCount > Limits.indexedKeyBytes {
                     status.longKeys += 1
                 } else {
-                    found.append(entries.append(layout, of: record, key: key))
+                    found.add(layout, of: record, key: key)
                 }
                 status.cursor.removeAll(keepingCapacity: true)
                 key.withUnsafeBytes { status.cursor.append(contentsOf: $0) }
@@ -114,7 +121,7 @@ extension Applier {
             }
         } catch let error as LMDBError { throw .environment(error) } catch { throw .corruptRecord(dataset: dataset) }
         (status.phase, status.cursor) = (.built, [])
-        return found
+        return records
     }
 
     /// Removes the first entries of a dropped index, and with the last one its status.

@@ -21,6 +21,14 @@ extension ReadView {
         return isLowOnSpace ? nil : all.first { $0.status.phase == .building }?.index
     }
 
+    /// How many steps of this work are worth a group: those that a build needs at least, and one for other work.
+    package func groupSteps(of work: UInt32) throws(StoreError) -> Int {
+        guard let (dataset, index) = catalogue.index(work) else { return 1 }
+        let status = try status(of: index)
+        let left = Int(clamping: try figures(of: dataset.id).records) - Int(clamping: status.entries &+ status.longKeys)
+        return max(1, min(Limits.indexGroupSteps, left / Limits.indexStepRecords))
+    }
+
     /// Estimates the bytes of the twin that level 4 will give the index, by the dataset's first records. Nil if it will
     /// get none.
     package func bytesOfTwin(of number: UInt32) throws(StoreError) -> Int? {
