@@ -138,6 +138,19 @@ import Testing
         #expect(undone == [109, 2])
     }
 
+    @Test func anImportThatSkipsRowsIsUndoneExactly() throws {
+        try register()
+        _ = try mirror(1...100, name: "old", shift: 0)
+        try kho("update people k50 name=corrected --context owner")
+        let before = try content()
+        let night = try mirror(6...103, name: "old", shift: 0)
+        #expect(["written", "unchanged", "removed"].map { night[$0]?.int } == [98, 94, 5])
+        let first = try #require(night["first_index"]?.int)
+        let done = try json("dataset undo people --since \(first) --context owner --change-at-most 9")
+        #expect(["restored", "deleted", "kept"].map { done[$0]?.int } == [6, 3, 0])
+        #expect(try content() == before)
+    }
+
     @Test func aDeletedFieldComesBackAndLaterWritesStay() throws {
         try register()
         _ = try mirror(1...4, name: "old", shift: 0)

@@ -22,6 +22,8 @@ struct BatchOutcome: Sendable {
     var lastLine = 0
     var read = 0
     var written = 0
+    /// Those of `written` whose records had these values already.
+    var unchanged: Int = 0
     /// Of the lines that were no records, and of the records that a node refused; in the order of the file.
     var rejects: [Reject] = []
     /// The records among the rejects whose unique values another record had.
@@ -38,6 +40,7 @@ struct BatchOutcome: Sendable {
         lastLine = max(lastLine, other.lastLine)
         read += other.read
         written += other.written
+        unchanged += other.unchanged
         rejects += other.rejects
         duplicates += other.duplicates
         index = max(index, other.index)
@@ -50,6 +53,8 @@ struct BatchSender: Sendable {
     let client: KhoClient
     /// Without an acknowledgement for so long, the batch fails.
     let timeout: Duration
+    /// Whether nodes are asked to leave unchanged records out.
+    var skipsUnchanged: Bool = false
     private let options: ImportOptions
     private let target: ImportTarget
 
@@ -58,6 +63,16 @@ struct BatchSender: Sendable {
         timeout = options.timeout
         self.options = options
         target = ImportTarget(dataset)
+    }
+
+    /// Whether the caller is a system of the dataset's owner. Nodes skip nothing for others, who would only be refused
+    /// twice, and charged twice for a duplicate.
+    func isOwner(of dataset: DatasetDescription) async -> Bool {
+        guard dataset.summary?.figures != nil, let principal = try? await client.identity().principal else {
+            return false
+        }
+        let agency = principal.utf8.split(separator: UInt8(ascii: "/")).dropFirst().first
+        return agency?.elementsEqual(dataset.owner.utf8) == true
     }
 
     /// A batch takes effect as a whole or not at all. Where a node refuses one of its records, the rest is sent without it, in halves as long as
@@ -73,8 +88,9 @@ struct BatchSender: Sendable {
             var additions: Set<[UInt8]> = []
             do throws(KhoError) {
                 let reply = try await acknowledged(part, &additions)
-                outcome.index = max(outcome.index, reply.value)
-                outcome.firstIndex = outcome.firstIndex ?? reply.value
+                outcome.index = max(outcome.index, reply.index)
+                outcome.firstIndex = outcome.firstIndex ?? reply.index
+                outcome.unchanged += reply.unchanged
                 outcome.written += part.count
                 rest = rest.dropFirst(part.count)
                 size = min(batch.records.count, size * 2)
@@ -124,10 +140,11 @@ struct BatchSender: Sendable {
     /// - Parameter additions: the keys that were to be added, if nobody else has them.
     private func acknowledged(
         _ records: ArraySlice<MappedRecord>, _ additions: inout Set<[UInt8]>
-    ) async throws(KhoError) -> KhoReply<LogIndex> {
+    ) async throws(KhoError) -> (index: LogIndex, unchanged: Int) {
         let attempts = client.writeAttempts(timeout)
         var races = 0
         var options = options
+        var skips = skipsUnchanged
         while true {
             let described = try target.description(for: records)
             let operations = try await RecordOperations(client: client, dataset: described, options).operations(records)
@@ -136,7 +153,8 @@ struct BatchSender: Sendable {
             // A planned write keeps its condition, so a conflict rejects it.
             if options.plannedWrite == nil { additions = Set(operations.filter { $0.condition == .absent }.map(\.key)) }
             do throws(KhoError) {
-                return try await client.batch(operations, writing)
+                let written = try await client.write(.batch, operations, writing, skipsUnchanged: skips)
+                return (written.index, Int(written.unchanged))
             } catch {
                 if error.isCatalogueChanged, !attempts.isOver {
                     try await target.renew(described, by: client, within: timeout)
@@ -147,6 +165,11 @@ struct BatchSender: Sendable {
                     refusal.code == .conflict && !additions.isEmpty || refusal.code == .notFound
                 {
                     races += 1
+                    continue
+                }
+                // Only the refusal of a whole batch names its record.
+                if case .node = error, error.retry == .never, skips, records.count > 1 {
+                    skips = false
                     continue
                 }
                 // What the client had tried itself until the deadline, or could not: a node that answers nonsense.

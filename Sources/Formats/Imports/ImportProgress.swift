@@ -8,6 +8,8 @@ package struct ImportProgress: Equatable, Sendable {
     package var line = 0
     package var read = 0
     package var written = 0
+    /// At least so many of the `written` records had the file's values already.
+    package var unchanged: Int = 0
     package var rejected = 0
     /// The log index of the last write.
     package var index: UInt64 = 0

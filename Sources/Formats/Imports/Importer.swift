@@ -23,7 +23,7 @@ extension FileRecords: RecordSource {
 package final class Importer {
     private let rows: any RecordSource
     private let dataset: DatasetDescription
-    private let sender: BatchSender
+    private var sender: BatchSender
     private let options: ImportOptions
     private let journal: (any ImportJournal)?
     private let tell: (Int) -> Void
@@ -89,6 +89,7 @@ package final class Importer {
     package func run(mirror: MirrorPlan? = nil) async throws(ImportFailure) -> ImportSummary {
         let begun = MonotonicTime.now()
         try await keepStoredKeys()
+        if options.plannedWrite == nil, !options.isDryRun { sender.skipsUnchanged = await sender.isOwner(of: dataset) }
         repeat {
             await send({ failure != nil || isAtEnd || isFull ? nil : nextBatch() }, take)
             await release()
@@ -294,6 +295,7 @@ package final class Importer {
         progress.line = max(progress.line, outcome.lastLine)
         progress.read += outcome.read
         progress.written += outcome.written
+        progress.unchanged += outcome.unchanged
         writtenNow += outcome.written
         duplicates += outcome.duplicates.count
         progress.rejected += Set(outcome.rejects.map(\.line)).count

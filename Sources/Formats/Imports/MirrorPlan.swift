@@ -32,7 +32,9 @@ package struct MirrorPlan: Sendable {
         async throws(KhoError)
     {
         let options = ReadOptions(fields: [], context: context, deadline: timeout)
-        for try await record in client.scan(dataset.id, Selection(), options) {
+        for try await record in client.scan(
+            dataset.id, Selection(), batchRecords: UInt16(Limits.scanBatchRecords), options)
+        {
             records += 1
             guard !keys.contains(record.key) else { continue }
             // A caller that sees only part of a record may also see only some of the records.

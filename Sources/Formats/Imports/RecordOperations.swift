@@ -9,6 +9,8 @@ struct RecordOperations: Sendable {
     let dataset: DatasetDescription
     /// A field that the file does not name becomes null, unless the caller may only write it.
     private let isWhole: Bool
+    /// The fields that keep their values unless a record names them.
+    private let keptFields: FieldMask
     private let options: ReadOptions
     private let plannedWrite: (@Sendable (MappedRecord) -> WriteOperation)?
 
@@ -16,6 +18,7 @@ struct RecordOperations: Sendable {
         self.client = client
         self.dataset = dataset
         isWhole = options.isWhole
+        keptFields = FieldMask(dataset.fieldsKept(isWhole: options.isWhole))
         plannedWrite = options.plannedWrite
         self.options = ReadOptions(fields: [], context: options.context, deadline: options.timeout)
     }
@@ -44,8 +47,10 @@ struct RecordOperations: Sendable {
     }
 
     /// Fields that the record does not name and that keep their values.
-    private func kept(_ record: MappedRecord) -> [FieldID] {
-        dataset.fieldsKept(isWhole: isWhole).filter { field in !record.values.contains { $0.0 == field } }
+    private func kept(_ record: MappedRecord) -> FieldMask {
+        var named = FieldMask()
+        for index in record.values.indices { named.insert(record.values[index].0) }
+        return keptFields.subtracting(named)
     }
 
     /// The keys whose records exist and are visible to the caller.

@@ -22,7 +22,8 @@ extension OpenAPIDocument {
                 "type": "object", "required": ["read", "written", "rejected", "assumed", "rejects"],
                 "properties": [
                     "read": number("Records of the file"), "written": number("Records that were written"),
-                    "rejected": number("Records that were not"), "dryRun": ["type": "boolean"],
+                    "unchanged": number("Written records that had these values already; 0 unless you are the owner"),
+                    "rejected": number("Records that were not written"), "dryRun": ["type": "boolean"],
                     "assumed": texts("What the file left open, and how it was read"),
                     "kept": texts("Fields that the file does not name: they keep their values"),
                     "cleared": texts("The same fields, where they were cleared"),

@@ -138,7 +138,10 @@ package struct CatalogueDifference: Equatable, Sendable {
         let isReader = after.role == .consumer && after.active
         guard let before = old.principal(path: code) else {
             return lines.append(
-                Line(after.steward ? "+ principal, steward" : "+ principal", isReader ? .showsMore : .none))
+                Line(
+                    after.clerk
+                        ? "+ principal, steward, clerk" : after.steward ? "+ principal, steward" : "+ principal",
+                    isReader ? .showsMore : .none))
         }
         // An attribute that is gone makes conditions unknown, which shows nothing; any other value may fit other
         // records.

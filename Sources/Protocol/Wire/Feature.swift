@@ -12,6 +12,8 @@ package enum Feature {
     package static let alphabet: UInt64 = 16
     /// Filters that look for words in more than 8 columns.
     package static let wideSearch: UInt64 = 32
+    /// `Write.skipsUnchanged`.
+    package static let skipUnchanged: UInt64 = 64
     /// All features that this build knows.
-    package static let all = watch | orderAndGroups | erasure | questions | alphabet | wideSearch
+    package static let all = watch | orderAndGroups | erasure | questions | alphabet | wideSearch | skipUnchanged
 }

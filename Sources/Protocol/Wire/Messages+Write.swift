@@ -3,7 +3,7 @@ import Records
 
 /// A write: PUT, UPDATE, DELETE with one operation of that kind, or BATCH with several that take effect together or not at all.
 ///
-///     preamble | session u64 | sequence u64 | count u16, operation … | described at u64, unless it is 0
+///     preamble | session u64 | sequence u64 | count u16, operation … | [described at u64 | [options u8]]
 ///
 /// An operation is laid out as `WriteOperation` is; the preamble's dataset and fields are not looked at. No key may occur twice.
 package struct Write: WireMessage {
@@ -16,6 +16,11 @@ package struct Write: WireMessage {
     package var operations: [WriteOperation]
     /// The policy index of the description by which names became numbers; 0: the write is not checked against it.
     package var describedAt = LogIndex(0)
+    /// Asks the node to leave out the operations of a BATCH that change no value. A refusal then names no operation.
+    package var skipsUnchanged: Bool = false
+
+    /// The bit of `skipsUnchanged` in the options.
+    static let skipUnchangedBit: UInt8 = 1
 
     /// A batch.
     package init(batch operations: [WriteOperation], preamble: RequestPreamble, session: SessionID, sequence: UInt64) {
@@ -49,7 +54,8 @@ package struct Write: WireMessage {
         out.write(sequence)
         out.write(UInt16(operations.count))
         for operation in operations { operation.encode(into: &out) }
-        if describedAt != LogIndex(0) { out.write(describedAt.rawValue) }
+        if describedAt != LogIndex(0) || skipsUnchanged { out.write(describedAt.rawValue) }
+        if skipsUnchanged { out.write(Self.skipUnchangedBit) }
     }
 
     /// As a BATCH; `init(opcode:from:)` takes the frame's opcode.
@@ -70,17 +76,22 @@ package struct Write: WireMessage {
         guard opcode == .batch || count == 1 && Self.opcode(for: operations[0].kind) == opcode else {
             throw .invalid(at: place, "the operation is not the opcode's one")
         }
-        if reader.remaining >= 8 { describedAt = LogIndex(try reader.readUInt64()) }
+        guard reader.remaining >= 8 else { return }
+        describedAt = LogIndex(try reader.readUInt64())
+        if opcode == .batch, reader.remaining > 0 { skipsUnchanged = try reader.readUInt8() & Self.skipUnchangedBit != 0 }
     }
 }
 
-/// The answer to a write that took effect: `info | index u64`.
+/// The answer to a write that took effect: `info | index u64 | [unchanged u16]`.
 package struct Written: WireMessage {
     package var info: ReplyInfo
     /// The log index at which it did; for a retry, that of the first application.
     package var index: LogIndex
+    /// With `Write.skipsUnchanged`: at least so many operations have changed no value.
+    package var unchanged: UInt16
 
-    package init(info: ReplyInfo, index: LogIndex) {
+    package init(info: ReplyInfo, index: LogIndex, unchanged: UInt16 = 0) {
+        self.unchanged = unchanged
         self.info = info
         self.index = index
     }
@@ -90,10 +101,12 @@ package struct Written: WireMessage {
     package func encode(into out: inout ByteWriter) {
         info.encode(into: &out)
         out.write(index.rawValue)
+        if unchanged > 0 { out.write(unchanged) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
         info = try ReplyInfo(from: &reader)
         index = LogIndex(try reader.readUInt64())
+        unchanged = reader.remaining >= 2 ? try reader.readUInt16() : 0
     }
 }

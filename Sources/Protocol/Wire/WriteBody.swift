@@ -14,6 +14,8 @@ package struct WriteBody: ~Escapable {
     package let bytes: RawSpan
     /// The policy index at which the writer's description was made; 0 if the body has none.
     package let describedAt: LogIndex
+    /// See `Write.skipsUnchanged`.
+    package let skipsUnchanged: Bool
 
     /// Throws where `Write` does. Allocates the array of operations.
     @_lifetime(copy body)
@@ -33,7 +35,9 @@ package struct WriteBody: ~Escapable {
             throw .invalid(at: offset, "the operation is not the opcode's one")
         }
         let end = offset + reader.position
+        let hasOptions = opcode == .batch && reader.remaining > 8
         describedAt = LogIndex(reader.remaining >= 8 ? try reader.readUInt64() : 0)
+        skipsUnchanged = hasOptions ? try reader.readUInt8() & Write.skipUnchangedBit != 0 : false
         self.operations = operations
         bytes = body.extracting(offset..<end)
     }

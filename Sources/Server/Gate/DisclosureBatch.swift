@@ -149,13 +149,14 @@ final class DisclosureBatch {
         lines.add(keys: TextList([key]), persons: TextList(persons), to: line)
     }
 
-    /// A writer is told that a value is taken. The line counts against its agreements, but no limit refuses it: that
-    /// refusal would tell the same.
-    func logProbe(_ text: DisclosureLine) {
+    /// A writer is told that a value is taken or unchanged. The line counts against its agreements, but no limit
+    /// refuses it: that refusal would tell the same. Returns the line's id.
+    func logProbe(_ text: DisclosureLine) -> UInt64 {
         var text: DisclosureLine = text
         text.id = newID()
         let line: Int = lines.add(text)
         for code in text.agreements { uncharged.append((line, limits.charges.account(of: code))) }
+        return text.id
     }
 
     /// Whether a query about personal keys could be charged. Charges nothing.

@@ -108,11 +108,13 @@ package final class DisclosureGate: @unchecked Sendable {
     {
         if let line = write.line(view) {
             guard openBatch() else { return }
-            batch.logProbe(line)
-            outbox.errorTickets[stream] = openTicket
+            outbox.errorTickets[stream] = logProbe(line).ticket
         }
         outbox.loggedDuplicate = stream
     }
+
+    /// Adds the line of a write to the open batch.
+    func logProbe(_ line: DisclosureLine) -> Receipt { Receipt(id: batch.logProbe(line), ticket: openTicket) }
 
     // MARK: Holding
 

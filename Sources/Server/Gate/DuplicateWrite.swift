@@ -36,9 +36,7 @@ package struct DuplicateWrite {
         else { return nil }
         let plan = AccessPlan.compile(for: principal, dataset: dataset, in: catalogue, at: view.state.time)
         guard probes || plan.probed.union(plan.needsProbe).contains(field) else { return nil }
-        var line = DisclosureLine(.asked, principal: plan.usageKey.principal)
-        (line.index, line.gateway) = (view.state.position.index.rawValue, attribution.gateway)
-        (line.dataset, line.operation) = (dataset.code, "\(opcode)".uppercased())
+        var line = DisclosureLine(askedBy: plan, attribution, in: dataset.code, opcode, view)
         var purposes: [String] = []
         for code in plan.unique.agreements(tellingOf: field) {
             line.right.append(DisclosureLine.right(ofAgreement: code))
@@ -60,9 +58,7 @@ package struct DuplicateWrite {
             // Only the first attempt had the values, and its node may have stopped before it knew the outcome.
             line.selection = [.init("retry", "with other operations")]
         }
-        let context: RequestContext = attribution.context
-        line.purpose = context.purpose.isEmpty ? purposes.joined(separator: "; ") : context.purpose
-        (line.caseNumber, line.endUser, line.signed) = (context.caseNumber, context.endUser, attribution.signed)
+        if line.purpose.isEmpty { line.purpose = purposes.joined(separator: "; ") }
         return line
     }
 }

@@ -146,6 +146,7 @@ struct LineMatcher {
             byte >= 0x80 || (0x30...0x39).contains(byte) || (0x61...0x7A).contains(byte | 0x20)
         }
         return selection.contains { part in
+            guard part.name != DisclosureLine.unchangedCriterion else { return false }
             let value = Array(part.value.utf8)
             return spellings.contains { text in
                 value.indices.contains { start in
@@ -170,7 +171,9 @@ struct LineMatcher {
         guard !line.selection.isEmpty else { return .null }
         return .object(
             line.selection.map { part in
-                let isShown = showsAll || line.event != .asked || (persons + keys).contains(Array(part.value.utf8))
+                let isShown =
+                    showsAll || line.event != .asked || part.name == DisclosureLine.unchangedCriterion
+                    || (persons + keys).contains(Array(part.value.utf8))
                 return .init(part.name, isShown ? .string(part.value) : .null)
             })
     }

@@ -27,6 +27,8 @@ final class RecordHistory {
     private(set) var runs: WriteRuns = .init()
     /// The other principals that wrote in the period.
     private(set) var otherWriters: Set<String> = []
+    /// Whether a later write that stays may be of the owner's import. Its unchanged rows are in no entry of the log.
+    private(set) var mayMissSkippedRows: Bool = false
     /// The level before the period.
     let level: Level
     private let dataset: LiveDataset
@@ -76,6 +78,11 @@ final class RecordHistory {
         let isInPeriod: Bool = request.period.contains(write.point)
         let isUndone: Bool = isInPeriod && write.principal == request.writer ?? write.principal
         if isUndone { runs.add(write) } else if isInPeriod { otherWriters.insert(write.principal) }
+        if !isUndone, !runs.all.isEmpty, write.principal.utf8.starts(with: "\(dataset.description.owner)/".utf8),
+            write.operations.contains(where: { $0.kind != .delete })
+        {
+            mayMissSkippedRows = true
+        }
         for operation in write.operations {
             if operation.isErasure, let trace = traces[operation.key] {
                 traces[operation.key] = Trace(before: nil, isErased: isUndone || trace.isWritten || trace.isErased)

@@ -29,6 +29,8 @@ package struct UndoPlan {
     let erasuresKnownThrough: LogIndex?
     /// Whether the period began below level 4, where a deletion at a person's request looks like any other.
     let hasUnmarkedDeletions: Bool
+    /// See `RecordHistory.mayMissSkippedRows`.
+    let mayMissSkippedRows: Bool
     /// Records whose earlier values are not restored, because they were erased.
     private(set) var erased: Int = 0
     /// In key order.
@@ -50,6 +52,7 @@ package struct UndoPlan {
         (end, self.isCurrent) = (history.writes.replay.position, isCurrent)
         erasuresKnownThrough = live.lastErasure == nil ? nil : history.writes.replay.position.index
         hasUnmarkedDeletions = !history.level.knowsErasures
+        mayMissSkippedRows = history.mayMissSkippedRows
         let present: ReplayedRecords = .init(of: dataset.id, in: history.writes)
         let deleted: [FieldID: String] = .init(
             history.writes.versions.flatMap(\.schema.fields).filter { !live.fields.contains($0.id) }

@@ -48,6 +48,10 @@ package struct UndoReport {
                 "if a wrong import ran twice, even in part, undo one period over both runs; kho archive writes lists them"
             )
         }
+        if plan.changes > 0, plan.mayMissSkippedRows {
+            StandardStreams.warn(
+                "if a file was imported later, its unchanged rows are undone too: import that file again afterwards")
+        }
         if plan.erased > 0 { StandardStreams.note("records that stay erased: \(HumanText.grouped(plan.erased))") }
         if plan.hasUnmarkedDeletions { StandardStreams.warn(LaterErasures.unmarked) }
         if !plan.isCurrent {

@@ -35,6 +35,7 @@ import Testing
         let workbook = try await form.press("open", ["purpose": ["Rà soát"]]).page.body
         let result = try await clerk.upload(workbook, to: "ho", others: "delete").commit()
         #expect(["Written", "Rejected", "Deleted"].map(result.fact) == ["\(before.count)", "0", "0"])
+        #expect(result.fact("Of these, unchanged") == "\(before.count)")
         #expect(try await stored().mapValues { $0.dropLast() } == before.mapValues { $0.dropLast() })
     }
 

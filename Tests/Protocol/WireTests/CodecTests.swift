@@ -86,9 +86,19 @@ import Testing
         // It stands behind every optional member, so a newer peer writes those too.
         let withOptionalMembers = Set(Self.vectors.filter { $0.optional > 0 }.map(\.opcode))
         for vector in Self.vectors where vector.optional > 0 || !withOptionalMembers.contains(vector.opcode) {
-            let message = try decode(vector.opcode, vector.body + [0xDE, 0xAD, 0xBE, 0xEF])
+            let noneUnchanged: [UInt8] = vector.opcode == .written ? [0, 0] : []
+            let message = try decode(vector.opcode, vector.body + noneUnchanged + [0xDE, 0xAD, 0xBE, 0xEF])
             #expect(isSame(message, vector.message), "\(vector.description)")
         }
+    }
+
+    @Test func theOptionsOfABatchAndItsCountFollowWhatReleasesRead() throws {
+        let batch = try #require(Self.vectors.first { $0.opcode == .batch }).body + [0, 0, 0, 0, 0, 0, 0, 0, 1]
+        let write = try Write(decoding: batch)
+        #expect(write.skipsUnchanged && encoded(write) == batch)
+        let answer = try #require(Self.vectors.first { $0.opcode == .written }).body + [2, 0]
+        let written = try Written(decoding: answer)
+        #expect(written.unchanged == 512 && encoded(written) == answer)
     }
 
     @Test func withoutTheFeatureWhatFollowsATokenIsNoOrderAndNoGroup() throws {

@@ -146,6 +146,15 @@ final class WrittenLog {
         #expect(try log.search { $0.person = "024" }.rows.isEmpty)
     }
 
+    @Test func aNumberOfUnchangedRowsIsShownAndNamesNobody() throws {
+        var batch = WrittenLog.read([], by: "owner")
+        batch.event = .asked
+        batch.selection = [.init(DisclosureLine.unchangedCriterion, "512")]
+        try log.add([batch], to: 2)
+        #expect(try log.search { $0.person = "512" }.rows.isEmpty)
+        #expect(try log.search { $0.consumer = "owner" }.rows.first?["selection"]?["unchanged"]?.string == "512")
+    }
+
     @Test func aSearchByConsumerShowsNoKeysButACopyDoes() throws {
         let rows = try log.search { $0.consumer = "thue" }.rows
         #expect(rows.count == 3 && !"\(rows)".contains("SECRET") && !"\(rows)".contains("0241"))

@@ -68,6 +68,8 @@ import Testing
         #expect(ResumptionCheck(written: 100, present: 3, intact: 3).looksUndone)
         #expect(ResumptionCheck(written: 100, present: 100, intact: 1).looksUndone)
         #expect(!ResumptionCheck(written: 100, present: 90, intact: 60).looksUndone)
+        #expect(ResumptionCheck(written: 100, unchanged: 96, present: 100, intact: 96, older: 96).looksUndone)
+        #expect(!ResumptionCheck(written: 100, unchanged: 96, present: 100, intact: 90, older: 86).looksUndone)
         #expect(!ResumptionCheck(written: 1, present: 1, intact: 0).looksUndone)
     }
 

@@ -30,8 +30,9 @@ import Testing
         #expect(try plan.lines() == ["delete added", "update changed old", "put deleted old"])
         #expect(plan.steps.map(\.condition) == [.modifiedAt(changedAt.next), .modifiedAt(changedAt), .absent])
         #expect(plan.rejects.map(\.keyText) == ["corrected", "gone"])
-        #expect(plan.unchanged == 2)
-        #expect(try await archive.plan(WritePeriod(since: period.since)).changes == 6)
+        #expect(plan.unchanged == 2 && plan.mayMissSkippedRows)
+        let whole = try await archive.plan(WritePeriod(since: period.since))
+        #expect(whole.changes == 6 && !whole.mayMissSkippedRows)
     }
 
     @Test func refusedAndRetriedWritesDoNotCount() async throws {

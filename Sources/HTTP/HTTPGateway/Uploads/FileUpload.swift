@@ -106,7 +106,7 @@ package struct FileUpload: Sendable {
         let progress = summary.progress
         var members: [Document.Member] = [
             .init("read", .int(Int64(progress.read))), .init("written", .int(Int64(progress.written))),
-            .init("rejected", .int(Int64(progress.rejected))),
+            .init("unchanged", .int(Int64(progress.unchanged))), .init("rejected", .int(Int64(progress.rejected))),
         ]
         if arguments.isDryRun { members.append(.init("dryRun", true)) }
         members.append(.init("assumed", .array(input.assumptions.map { .string($0.form) })))

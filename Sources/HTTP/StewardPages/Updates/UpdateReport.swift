@@ -148,7 +148,9 @@ struct UpdateReport {
         }
         parts += [
             Markup.facts([
-                (words.say("Written"), number(progress.written)), (words.say("Rejected"), number(progress.rejected)),
+                (words.say("Written"), number(progress.written)),
+                (words.say("Of these, unchanged"), progress.unchanged > 0 ? number(progress.unchanged) : nil),
+                (words.say("Rejected"), number(progress.rejected)),
                 (words.say("Deleted"), number(removed)),
             ]),
             RejectList(pages, result.outcome).html,

@@ -64,6 +64,14 @@ extension KhoClient {
     private func write(
         _ opcode: Opcode, _ operations: [WriteOperation], _ options: WriteOptions
     ) async throws(KhoError) -> KhoReply<LogIndex> {
+        let written = try await write(opcode, operations, options, skipsUnchanged: false)
+        return KhoReply(value: written.index, info: written.info)
+    }
+
+    /// Sends a write, and returns the node's whole answer. See `Write.skipsUnchanged`.
+    package func write(
+        _ opcode: Opcode, _ operations: [WriteOperation], _ options: WriteOptions, skipsUnchanged: Bool
+    ) async throws(KhoError) -> Written {
         try Arguments.check(operations)
         try Arguments.check(options.context)
         let concernsErasure: Bool = operations.contains { $0.concernsErasure }
@@ -78,10 +86,10 @@ extension KhoClient {
                     let preamble = RequestPreamble(handle: handle, context: options.context)
                     var write = Write(batch: operations, preamble: preamble, session: ticket.session, sequence: ticket.sequence)
                     (write.opcode, write.describedAt) = (opcode, options.describedAt)
+                    write.skipsUnchanged = skipsUnchanged
                     return write.encodedBody
                 }
-                let reply = try answer.decoded(as: Written.self, .written)
-                return KhoReply(value: reply.index, info: reply.info)
+                return try answer.decoded(as: Written.self, .written)
             } catch { ended = error }
             // Something was answered, so it may have been done: a caller that wrote again would write twice.
             if case .brokenAnswer = ended { throw .outcomeUnknown }

@@ -82,7 +82,7 @@ final class LoopWorker: @unchecked Sendable {
     var eventLoop: any EventLoop { loop.eventLoop }
     var load: QueryLoad { connections.load + QueryLoad(requestsKeptBack: largeWrites.count) }
     /// Whether reads have come for which no snapshot was taken yet.
-    var hasArriving: Bool { !arriving.isEmpty }
+    var hasArriving: Bool { arriving.contains { $0.request.readsRecords } }
 
     /// Forgets a connection that has ended.
     func remove(_ connection: ClientConnection) {

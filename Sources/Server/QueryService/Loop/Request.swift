@@ -22,7 +22,7 @@ final class Request {
         case scanStep(isPartial: Bool, Consistency)
         /// A step of a WATCH. A brief one does little, and leaves the rest to a long one.
         case watch(WatchState, isBrief: Bool)
-        /// A write that the snapshot at hand did not allow: looked at again behind a barrier, since the right may be new.
+        /// A write that is checked after a barrier, since its right may be new or some operations seem unchanged.
         case write(WaitingWrite)
         case openSession
         case steward(StewardCall)
@@ -122,7 +122,8 @@ extension Request.Body {
         case let .multiGet(message): message.count > 64
         case let .watch(_, isBrief): !isBrief
         case let .steward(call): !call.method.changes
-        case .bind, .gets, .lookup, .write, .openSession: false
+        case let .write(write): write.body.count > Limits.lightRequestBytes
+        case .bind, .gets, .lookup, .openSession: false
         }
     }
 

@@ -34,6 +34,9 @@ struct Writer {
 
 /// Checks PUT, UPDATE, DELETE, BATCH and OPEN_SESSION, and proposes those that can succeed. Owned by one event loop.
 final class WriteHandler {
+    /// What is left of a batch without its unchanged operations.
+    private typealias Filtered = (operations: [UInt8], unchanged: UnchangedCount)
+
     private let loop: LoopContext
     private let connections: ConnectionSet
     private let proposer: WriteProposer
@@ -74,6 +77,12 @@ final class WriteHandler {
                 guard WriteCheck.description(of: write, view) == .inEntry else { return nil }
                 guard var writer = writer(caller, from: connection, view) else { return nil }
                 guard WriteCheck.denied(write, by: &writer, view: view, plans: &loop.plans) == nil else { return nil }
+                // Only a snapshot after a barrier may drop an operation. A file of new records needs none.
+                if write.skipsUnchanged, var filter = filter(write, by: writer, from: connection, view),
+                    try filter.findsAny(among: write.operations, in: write.bytes, view)
+                {
+                    return nil
+                }
                 return try loop.gate.refusal(of: writer.probed, view) == nil ? writer : nil
             }
         } catch {
@@ -84,6 +93,14 @@ final class WriteHandler {
         guard let writer = allowed, connection.identity.isConfirmed(writer.principal) else { return false }
         propose(write, .inEntry, stream: stream, by: writer, from: connection)
         return true
+    }
+
+    /// Returns nil if the write is to be proposed whole.
+    private func filter(
+        _ write: WriteBody, by writer: Writer, from connection: ClientConnection, _ view: borrowing ReadView
+    ) -> BatchFilter? {
+        guard write.skipsUnchanged(on: connection) else { return nil }
+        return BatchFilter(for: writer.principal, dataset: write.operations[0].dataset, view, plans: &loop.plans)
     }
 
     func openSession(_ exchange: Exchange, _ view: borrowing ReadView) {
@@ -111,11 +128,18 @@ final class WriteHandler {
         var writer = exchange.writer
         guard writer.mayWrite else { return exchange.deny(message.operations[0].dataset) }
         guard let denial = WriteCheck.denied(message, by: &writer, view: view, plans: &loop.plans) else {
+            var filtered: Filtered?
             do throws(StoreError) {
                 if let refusal = try loop.gate.refusal(of: writer.probed, view) { return exchange.fail(with: refusal) }
+                if var filter = filter(message, by: writer, from: exchange.connection, view),
+                    let outcome = try filter.filter(message.operations, in: message.bytes, view),
+                    let unchanged = exchange.gate.admit(outcome, through: filter.plan, view)
+                {
+                    filtered = (outcome.bytes, unchanged)
+                }
             } catch { return exchange.refuse(.store(error)) }
             let check = WriteCheck.description(of: message, view)
-            return propose(message, check, stream: exchange.stream, by: writer, from: exchange.connection)
+            return propose(message, check, filtered, stream: exchange.stream, by: writer, from: exchange.connection)
         }
         if denial.error.code == .unsupported { return exchange.fail(with: denial.error) }
         // A retry of what took effect is answered so, even if the right has gone since.
@@ -128,13 +152,15 @@ final class WriteHandler {
                     let write = ProposedWrite(
                         command: command, connection: exchange.connection, stream: exchange.stream, writer: writer,
                         opcode: message.opcode,
-                        dataset: message.operations[0].dataset)
+                        dataset: message.operations[0].dataset, mayBeFiltered: message.skipsUnchanged(on: exchange.connection))
                     return proposer.refuseDuplicate(write, rejection, view)
                 }
                 switch ProposalAnswer(outcome) {
                 case let .written(index):
                     return exchange.reply(.written(Written(info: exchange.info(view), index: index)))
-                case let .failed(error): return exchange.fail(with: error)
+                case var .failed(error):
+                    if message.skipsUnchanged(on: exchange.connection) { error.operation = nil }
+                    return exchange.fail(with: error)
                 case .session: return exchange.fail(.internal)
                 }
             }
@@ -149,21 +175,24 @@ final class WriteHandler {
     }
 
     private func propose(
-        _ write: WriteBody, _ check: WriteCheck.DescriptionCheck, stream: UInt32, by writer: Writer,
+        _ write: WriteBody, _ check: WriteCheck.DescriptionCheck, _ filtered: Filtered? = nil, stream: UInt32, by writer: Writer,
         from connection: ClientConnection
     ) {
         guard check != .outdated else { return refuseOutdated(write, stream: stream, by: writer, from: connection) }
         // Before the outcome is known: afterwards this error would tell that the value is taken.
         guard !writer.probes || loop.gate.isLogReady else { return connection.fail(stream, .noDisclosureLog) }
         let describedAt = check == .inEntry ? write.describedAt : LogIndex(0)
-        let command = WriteCommand.encoded(
-            by: writer.bearer, principal: writer.principal, session: write.session, sequence: write.sequence,
-            policyIndex: loop.store.applied.policyIndex,
-            operations: write.bytes, describedAt: describedAt)
+        let (session, sequence) = (write.session, write.sequence)
+        func encoded(_ operations: RawSpan) -> [UInt8] {
+            WriteCommand.encoded(
+                by: writer.bearer, principal: writer.principal, session: session, sequence: sequence,
+                policyIndex: loop.store.applied.policyIndex, operations: operations, describedAt: describedAt)
+        }
+        let command = if let kept = filtered?.operations { encoded(kept.span.bytes) } else { encoded(write.bytes) }
         proposer.propose(
             ProposedWrite(
                 command: command, connection: connection, stream: stream, writer: writer, opcode: write.opcode,
-                dataset: write.operations[0].dataset))
+                dataset: write.operations[0].dataset, mayBeFiltered: write.skipsUnchanged(on: connection), unchanged: filtered?.unchanged))
     }
 
     /// Answers `CATALOGUE_CHANGED` below level 3. That error is final, but an earlier attempt may have taken effect or
@@ -184,5 +213,12 @@ final class WriteHandler {
             ProposedWrite(
                 command: Command.write(denied).by(writer.bearer).encoded(), connection: connection, stream: stream,
                 writer: writer, opcode: write.opcode, dataset: write.operations[0].dataset, isOutdated: true))
+    }
+}
+
+extension WriteBody {
+    /// Without the feature, the bytes after `described at` mean nothing.
+    fileprivate func skipsUnchanged(on connection: ClientConnection) -> Bool {
+        skipsUnchanged && connection.features & Feature.skipUnchanged != 0
     }
 }

@@ -18,6 +18,16 @@ struct ProposedWrite: @unchecked Sendable {
     let dataset: DatasetID
     /// A denial is answered with `CATALOGUE_CHANGED`.
     var isOutdated = false
+    /// This attempt or an earlier one may lack operations, so the index of a refused one means nothing to the client.
+    var mayBeFiltered: Bool = false
+    /// Nil unless this attempt has found unchanged operations.
+    var unchanged: UnchangedCount?
+
+    func fail(_ error: WireError) {
+        var error = error
+        if mayBeFiltered { error.operation = nil }
+        connection.fail(stream, error)
+    }
 }
 
 /// Proposes the writes that an event loop reads in one turn together, and answers them together.
@@ -38,6 +48,7 @@ final class WriteProposer: @unchecked Sendable {
     private func proposeGathered() {
         var all: [ProposedWrite] = []
         swap(&all, &proposing)
+        loop.turnMetrics.proposed += all.count
         let most = loop.store.level.groupsProposals ? Limits.groupedCommands : 1
         var rest = all[...]
         while !rest.isEmpty {
@@ -77,7 +88,13 @@ final class WriteProposer: @unchecked Sendable {
         case .written(let index):
             // Applied here, and perhaps not yet where readers look.
             let info = ReplyInfo(appliedIndex: max(applied.position.index, index), policyIndex: applied.policyIndex)
-            connection.reply(.written(Written(info: info, index: index)), on: stream)
+            let written = Written(info: info, index: index)
+            // A used sequence number writes nothing. With a count, it would compare values at no risk.
+            guard let unchanged = write.unchanged, case .applied(_, let entry) = result, entry.index == index,
+                connection.isInFlight(stream)
+            else { return connection.reply(.written(written), on: stream) }
+            GatedRead(gate: loop.gate, outbox: connection.outbox, stream: stream).send(written, unchanged)
+            connection.answered(stream)
         case .session(let session): connection.reply(.sessionOpened(SessionOpened(session: session)), on: stream)
         case .failed(let error) where write.isOutdated && error.code == .denied:
             connection.fail(stream, .catalogueChanged)
@@ -90,7 +107,7 @@ final class WriteProposer: @unchecked Sendable {
                 )
             }
             if error.code == .unauthenticated { loop.audit(connection.identity.refusal(of: writer.party)) }
-            connection.fail(stream, error)
+            write.fail(error)
         }
     }
 
@@ -116,6 +133,6 @@ final class WriteProposer: @unchecked Sendable {
             probes: writer.probes,
             attribution: connection.attribution(of: stream, handle: writer.party == nil ? nil : writer.handle))
         loop.gate.logDuplicate(duplicate, on: stream, of: connection.outbox, view)
-        connection.fail(stream, WireError(rejection))
+        write.fail(WireError(rejection))
     }
 }

@@ -322,6 +322,8 @@ struct ImportCommand: AsyncParsableCommand {
         // Programs may count the columns of CSV.
         let place: Int? = output.output == .csv ? nil : members.firstIndex { $0.name == "last_index" }
         members.insert(.init("first_index", .int(Int64(first))), at: place ?? members.count)
+        members.insert(.init("unchanged", .int(Int64(progress.unchanged))), at: output.output == .csv ? members.count : 3)
+        let omitted = (first == 0 ? ["first_index", "last_index"] : []) + (progress.unchanged == 0 ? ["unchanged"] : [])
         let sample = ImportSample(summary.sample, of: dataset, cleared: input.cleared)
         switch output.output {
         case .table where !summary.sample.isEmpty:
@@ -330,7 +332,7 @@ struct ImportCommand: AsyncParsableCommand {
         case .json, .yaml: if dryRun { members.append(.init("sample", sample.document)) }
         case .table, .csv: break
         }
-        self.output.print(Report(schema: "kho.import/1", body: .object(members), omittedInText: first == 0 ? ["first_index", "last_index"] : []))
+        self.output.print(Report(schema: "kho.import/1", body: .object(members), omittedInText: Set(omitted)))
     }
 }
 

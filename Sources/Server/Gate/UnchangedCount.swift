@@ -1,0 +1,62 @@
+import Access
+import Core
+import Disclosures
+import Records
+import Store
+import Wire
+
+/// How many operations of a batch were unchanged. The number confirms the values that the writer has sent, so with
+/// personal data it has an `asked` line, and leaves only after that line is durable.
+package struct UnchangedCount {
+    let count: UInt16
+    let receipt: Receipt
+}
+
+extension GatedRead {
+    /// Logs the outcome if it tells of personal data. Returns nil if the log takes no line now: the batch must then be
+    /// written whole.
+    package func admit(
+        _ outcome: BatchFilter.Outcome, through plan: AccessPlan, _ view: borrowing ReadView
+    ) -> UnchangedCount? {
+        let count = UInt16(outcome.unchanged)
+        guard let personal = plan.personal else { return UnchangedCount(count: count, receipt: Receipt()) }
+        guard gate.openBatch(), !gate.hasBacklog, let dataset = view.catalogue.dataset(plan.dataset),
+            let attribution = outbox.delegate?.attribution(of: stream, handle: handle)
+        else { return nil }
+        let compared = outcome.fields.intersection(personal.fields)
+        var line = DisclosureLine(askedBy: plan, attribution, in: dataset.code, .batch, view)
+        line.right = [DisclosureLine.ownerRight]
+        line.fields = dataset.schema.fields.filter { compared.contains($0.id) }.map(\.name)
+        line.selection = [.init(DisclosureLine.unchangedCriterion, "\(count)")]
+        return UnchangedCount(count: count, receipt: gate.logProbe(line))
+    }
+
+    /// Answers the batch. The frame is held until its line is durable.
+    package func send(_ written: Written, _ unchanged: UnchangedCount) {
+        var written = written
+        written.unchanged = unchanged.count
+        written.info.disclosure = unchanged.receipt.id
+        let start = outbox.frames.count
+        // It is small, whatever the client accepts.
+        try? outbox.frames.writeFrame(written, stream: stream)
+        gate.hold(from: start, of: outbox, until: unchanged.receipt.ticket)
+    }
+}
+
+extension DisclosureLine {
+    /// Begins the `asked` line of a write.
+    init(
+        askedBy plan: AccessPlan, _ attribution: Attribution, in dataset: String, _ opcode: Opcode,
+        _ view: borrowing ReadView
+    ) {
+        self.init(.asked, principal: plan.usageKey.principal)
+        self.dataset = dataset
+        index = view.state.position.index.rawValue
+        operation = "\(opcode)".uppercased()
+        gateway = attribution.gateway
+        purpose = attribution.context.purpose
+        caseNumber = attribution.context.caseNumber
+        endUser = attribution.context.endUser
+        signed = attribution.signed
+    }
+}
