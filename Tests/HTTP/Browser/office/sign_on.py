@@ -11,7 +11,7 @@ from rig import ROOT, Rig
 
 from office.person import Person
 
-MANUAL = (ROOT / "docs/sharing/steward-pages.md").read_text()
+MANUAL = (ROOT / "docs/clients/gateways.md").read_text().split("## Sign-on for stewards")[1]
 MODULES = "mpm_event authn_core authz_core authz_user auth_openidc headers proxy proxy_http ssl"
 
 
@@ -45,7 +45,7 @@ class SignOn:
             "dau-moi.example.vn": f"127.0.0.1:{proxy}",
             "code: sso": f"code: {code}",
             "dau-moi-http": code,
-            "LAST-DAY": "2099-12-31",
+            "2030-12-31": "2099-12-31",
             ":7400": f":{node}",
             ":8090": f":{pages}",
             ":8091": f":{monitor}",
