@@ -341,8 +341,8 @@ let testTargets: [Target] = [
         ]),
     tests(
         "Tests/ManualTests",
-        uses: ["kho", "kho-http", "khod", "Core", "Harness", "kho-steps"],
-        exclude: ["apart", "HelpSessions", "session", "systemctl"]),
+        uses: ["kho", "kho-http", "khod", "Core", "kho-bench", "Harness", "kho-steps"],
+        exclude: ["apart", "HelpSessions", "README.md", "run-pages", "Runner", "session", "Sessions", "systemctl"]),
     tests(
         "Tests/ConformanceTests",
         uses: [

@@ -189,7 +189,7 @@ package final class EngineData {
                 _ = try reader.readUInt64()
                 while !reader.isAtEnd { entries.append((try reader.readUInt8(), try reader.copiedBytes16(), try reader.copiedBytes32())) }
             }
-            // 3: the records; see docs/reference/disk-format.md.
+            // 3: the records; see docs/internals/disk-format.md.
             for entry in entries where entry.database == 3 {
                 try transaction.put(database, entry.key, entry.value, appending: true)
                 bytes += entry.value.count

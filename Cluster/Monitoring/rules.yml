@@ -54,7 +54,7 @@ groups:
             {{- else if eq $alarm "NO_SPARE" }}the next failure of a storage node stops all writing
             {{- else if eq $alarm "CERTIFICATE" }}its certificate or authority ends soon, or its new files do not fit
             {{- else if eq $alarm "DISCLOSURES" }}it cannot write its disclosure log, or files of that log are changed or missing
-            {{- else }}see "Alarms" in docs/operating/monitor.md{{ end }}
+            {{- else }}see /usr/share/doc/kho/html/reference/health-and-metrics.html{{ end }}
           command: kho cluster health
 
       # A node's own certificate and its last authority are the alarm CERTIFICATE.
@@ -131,7 +131,7 @@ groups:
             {{- else if eq $check "backup_age" }}new backups are not taken, or the far store refuses them
             {{- else if eq $check "drill" }}the last drill has failed, or none has passed for two days
             {{- else if eq $check "expiry" }}it keeps files beyond the term of erasures
-            {{- else }}see "Watch it" in docs/operating/archive.md{{ end }}
+            {{- else }}see /usr/share/doc/kho/html/reference/health-and-metrics.html{{ end }}
           command: >-
             {{ $check := $labels.check }}
             {{- if eq $check "lag" }}on {{ $labels.instance }}: journalctl -u kho-archive

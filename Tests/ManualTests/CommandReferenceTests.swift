@@ -21,7 +21,8 @@ import Testing
     private static func page(of programs: [Command]) throws -> String {
         let status: Command = try #require(programs[0].children.first { $0.commandName == "status" })
         let connection: [Argument] = status.shown.filter { !["--watch", "--output", "--bom"].contains($0.flags.last) }
-        try #require(connection.count == 7)
+        let output: [Argument] = status.shown.filter { ["--output", "--bom"].contains($0.flags.last) }
+        try #require(connection.count == 7 && output.count == 2)
         let index: [String] = (programs[0].children + programs.dropFirst()).map {
             "| [\($0.path)](#\($0.path.replacing(" ", with: "-"))) | \($0.abstract ?? "") |\n"
         }
@@ -30,7 +31,7 @@ import Testing
             # Commands
 
             Every command and option of `kho`, `khod` and `kho-http`, generated from the programs' own definitions.
-            Each command also takes `--help`. [The command line](../operating/command-line.md) explains contexts, time
+            Each command also takes `--help`. [The command line](command-line.md) explains contexts, time
             limits and languages.
 
             | command | does |
@@ -44,7 +45,13 @@ import Testing
             \(connection.map(\.row).joined(separator: "\n"))
             ```
 
-            """ + programs.map { $0.sections(connection, examples) }.joined()
+            ## Output options
+
+            ```text
+            \(output.map(\.row).joined(separator: "\n"))
+            ```
+
+            """ + programs.map { $0.sections(connection, output, examples) }.joined()
     }
 }
 
@@ -74,7 +81,7 @@ private struct Command: Decodable {
     }
 
     /// The sections of this command and of those below it.
-    func sections(_ connection: [Argument], _ examples: ExamplesOfHelp) -> String {
+    func sections(_ connection: [Argument], _ output: [Argument], _ examples: ExamplesOfHelp) -> String {
         let shared: [Argument] = shown.contains { $0.flags == ["--context"] } ? shown.filter(connection.contains) : []
         var usage: [String] = [path] + shown.filter { $0.flags.isEmpty || !$0.isOptional }.map(\.synopsis)
         if shown.contains(where: { !$0.flags.isEmpty && $0.isOptional }) { usage.append("[<options>]") }
@@ -83,18 +90,23 @@ private struct Command: Decodable {
             usage.joined(separator: " "), abstract, discussion, aliases?.map { "Also called \($0)." }.joined(),
             defaultSubcommand.map { "The default subcommand is \($0)." },
         ]
-        let rows: String = shown.filter { !shared.contains($0) }.map(\.row).joined(separator: "\n")
+        let takesOutput: Bool = output.allSatisfy { shown.contains($0) }
+        let listedAbove: [Argument] = takesOutput ? shared + output : shared
+        let rows: String = shown.filter { !listedAbove.contains($0) }.map(\.row).joined(separator: "\n")
         let typed: String = examples.lines[path].map { "Examples:\n  " + $0.joined(separator: "\n  ") } ?? ""
         let parts: [String] = (prose.map { wrapped($0 ?? "", indent: 0) } + [rows, typed]).filter { !$0.isEmpty }
         var text: String = "\n\((superCommands ?? []).count < 2 ? "##" : "###") \(path)\n\n"
         text += "```text\n\(parts.joined(separator: "\n\n"))\n```\n"
+        let outputLink: String = "the [output options](#output-options)"
+        if takesOutput && shared.isEmpty { text += "\nTakes \(outputLink).\n" }
         if !shared.isEmpty {
             let lacking: [String] = connection.filter { !shared.contains($0) }.flatMap(\.flags)
                 .filter { !shown.flatMap(\.flags).contains($0) }.map { "`\($0)`" }
             let exception: String = lacking.isEmpty ? "" : ", except " + lacking.joined(separator: ", ")
-            text += "\nTakes the [connection options](#connection-options)\(exception).\n"
+            let first: String = takesOutput ? outputLink + " and " : ""
+            text += "\nTakes \(first)the [connection options](#connection-options)\(exception).\n"
         }
-        return text + children.map { $0.sections(connection, examples) }.joined()
+        return text + children.map { $0.sections(connection, output, examples) }.joined()
     }
 }
 

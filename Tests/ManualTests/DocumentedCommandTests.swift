@@ -9,22 +9,25 @@ import Testing
 
     init() throws { manual = try Manual.shared.get() }
 
-    /// The commands that `ProcedureTests` and `ExampleTests` do not run, each once with the first place where it is.
+    /// The commands of `sh` blocks that are neither in a session nor skipped, each once with its first place.
     private var commands: [(place: String, text: String)] {
-        // The README repeats the beginning of that page, whose commands need each other.
-        var seen = Set((manual.page(ProcedureTests.firstHour)?.commands ?? []).map { Array($0.bare.utf8) })
-        let others = ProcedureTests.pages + ExampleTests.pages
-        return manual.pages.filter { !others.contains($0.path) }.flatMap { page in
-            page.commands.filter { seen.insert(Array($0.bare.utf8)).inserted }
-                .map { ("\(page.path):\($0.lines.lowerBound)", $0.bare) }
+        var seen: Set<[UInt8]> = []
+        var all: [(place: String, text: String)] = []
+        for page in manual.pagesOutsideSessions {
+            for block in page.blocks where block.language == "sh" && !block.isSkipped {
+                for command in block.commands where seen.insert(Array(command.bare.utf8)).inserted {
+                    all.append(("\(page.path):\(command.lines.lowerBound)", command.bare))
+                }
+            }
         }
+        return all
     }
 
     @Test func everyLongCommandStandsInAPageAndKeepsItsFlags() {
         let known = Set(commands.map(\.text))
         #expect(Set(LongCommand.all.map(\.command)).count == LongCommand.all.count, "a command has two rows")
         for row in LongCommand.all {
-            #expect(known.contains(row.command), "no page has this command any more")
+            #expect(known.contains(row.command), "no page outside the sessions has this command unskipped")
             guard let short = row.short else { continue }
             let words = Set(short.split { $0 == " " || $0 == "\n" })
             for word in row.command.split(whereSeparator: { $0 == " " || $0 == "\n" }) where word.hasPrefix("--") {

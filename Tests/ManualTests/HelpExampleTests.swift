@@ -47,7 +47,6 @@ import Testing
         let tests = "\(root)/Tests/ManualTests"
         let folder = "\(scratch)/\(name)"
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
-        try Files.write("", to: "\(folder)/promises")
         let words: [String] = [
             "\(tests)/session", root, try BuiltPrograms.folder, folder, "\(tests)/HelpSessions/examples.sh",
             "\(tests)/HelpSessions/\(name).sh",

@@ -29,8 +29,6 @@ struct LongCommand {
     private static let release = "builds a release, which takes minutes"
 
     private static let building: [LongCommand] = [
-        .read("Cluster/demo", since: release),
-        .read("Cluster/build", since: release),
         .read("Cluster/Packages/build", since: release),
         .read("Cluster/Packages/test", since: "installs a Debian, which takes minutes"),
         .read(
@@ -119,9 +117,6 @@ struct LongCommand {
     private static let seeds = "each seed takes a second"
     private static let states = "the states of a debug build take minutes"
 
-    private static let cluster = "--endpoints q1:7400,q2:7400 --certificates bench"
-    private static let running = "needs a running cluster; RunningClusterTests has one"
-
     private static let measuring: [LongCommand] = [
         .read("Bench/compare --quick", since: peers),
         .read("Bench/compare", since: peers),
@@ -130,16 +125,6 @@ struct LongCommand {
         .read(
             "kho-bench run --workload province --shape 16x16 --records 300000 --profile",
             since: "its records take minutes to load; ProvinceTests sends its requests to a cluster"),
-        .read("sh bench/administrator.sh certificates", since: running),
-        .read("kho-bench load \(cluster) --records 10000000", since: running),
-        .read("kho-bench run \(cluster) --workload lgsp-lookup --shape 64x16", since: running),
-        .read("kho-bench search \(cluster) --workload mixed-95-5 --slo p99=5ms", since: running),
-        .read("kho-bench load \(cluster) --workload by-citizen", since: running),
-        .read("kho-bench run \(cluster) --workload by-citizen", since: running),
-        .read(
-            "kho-bench run --endpoints q1:7400 --cert tan-yen.crt --dataset ho-kinh-doanh --keys keys.txt "
-                + "--fields name,commune", since: running),
-        .read("kho-bench clean \(cluster)", since: running),
         .shortened(
             "kho-bench run --target kho --workload lgsp-lookup --shape 64x16",
             to: "kho-bench run --target kho --workload lgsp-lookup --shape open-100 \(few)", since: records),

@@ -8,6 +8,31 @@ struct MarkdownPage {
         /// The line of the page that holds the block's first line, from 1.
         let firstLine: Int
         let lines: [String]
+        /// Whether a comment `test: skip` precedes it.
+        let isSkipped: Bool
+
+        /// What a reader pastes into a shell.
+        var commands: [ShellCommand] {
+            switch language {
+            case "sh": ShellCommand.all(in: lines, from: firstLine)
+            case "console": ShellCommand.all(in: typedLines, from: firstLine)
+            default: []
+            }
+        }
+
+        /// The lines of a `console` block without prompts, and with empty lines in place of the output.
+        private var typedLines: [String] {
+            var typed: [String] = []
+            for line in lines {
+                let trimmed = line.drop { $0 == " " }
+                if typed.last?.hasSuffix("\\") == true {
+                    typed.append(line)
+                } else {
+                    typed.append(trimmed.hasPrefix("$ ") ? String(trimmed.dropFirst(2)) : "")
+                }
+            }
+            return typed
+        }
     }
 
     /// A piece of running text with the line on which it begins.
@@ -37,12 +62,17 @@ struct MarkdownPage {
         var prose: [String] = []
         var open: (fence: Substring, language: String, firstLine: Int, lines: [String])?
         var isAfterBlank = true
+        var isSkipped = false
         for (index, line) in text.split(separator: "\n", omittingEmptySubsequences: false).enumerated() {
             let trimmed = line.drop { $0 == " " }
             if let block = open {
                 prose.append("")
                 if trimmed.hasPrefix(block.fence) {
-                    blocks.append(Block(language: block.language, firstLine: block.firstLine, lines: block.lines))
+                    blocks.append(
+                        Block(
+                            language: block.language, firstLine: block.firstLine, lines: block.lines,
+                            isSkipped: isSkipped))
+                    isSkipped = false
                     open = nil
                 } else {
                     open?.lines.append(String(line))
@@ -55,6 +85,7 @@ struct MarkdownPage {
                 prose.append("")
                 continue
             }
+            if trimmed.hasPrefix("<!-- test: skip,") { isSkipped = true }
             if line.hasPrefix("#") { anchors.insert(Self.anchor(of: line, besides: anchors)) }
             if isAfterBlank, line.hasPrefix("    ") { indentedLines.append(index + 1) }
             isAfterBlank = trimmed.isEmpty
@@ -67,9 +98,9 @@ struct MarkdownPage {
     }
 
     /// The commands of the blocks that a reader pastes into a shell.
-    var commands: [ShellCommand] {
-        blocks.filter { $0.language == "sh" }.flatMap { ShellCommand.all(in: $0.lines, from: $0.firstLine) }
-    }
+    var commands: [ShellCommand] { blocks.flatMap(\.commands) }
+
+    var isTranslation: Bool { path.hasPrefix("docs/vi/") || path.hasSuffix(".vi.md") }
 
     private static func anchor(of heading: Substring, besides others: Set<String>) -> String {
         let words = heading.drop { $0 == "#" }.trimmingCharacters(in: .whitespaces).lowercased()

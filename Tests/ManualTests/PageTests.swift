@@ -43,6 +43,14 @@ import Testing
         #expect(count > 100)
     }
 
+    /// The script builds the site, and checks its links, the translations and the page of health checks and metrics.
+    @Test(.timeLimit(.minutes(10))) func theSitePassesItsCheck() throws {
+        let result = try ChildProcess.run(
+            manual.root.path + "/docs/site/check", ["--programs", try BuiltPrograms.folder],
+            timeoutMilliseconds: 500_000)
+        #expect(result.status == 0, "\(result.output)\(result.errors)")
+    }
+
     /// A block without a language may be a command that no test has read.
     @Test func everyBlockSaysWhatItIs() {
         for page in manual.pages {

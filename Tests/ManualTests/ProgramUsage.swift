@@ -113,6 +113,8 @@ final class ProgramUsage {
 
     private func usage(of program: String) throws -> Usage? {
         if let usage = known[program] { return usage }
+        // A directory such as /var/backups/kho is no program.
+        guard !program.hasPrefix("/var/") else { return nil }
         let name = program.split(separator: "/").last.map(String.init) ?? program
         let usage: Usage
         if Self.parsed.contains(name) {

@@ -62,9 +62,6 @@ struct ShellCommand {
         }.joined(separator: "\n")
     }
 
-    /// The number of the error that the document promises, in a comment at the command's end.
-    var promisedError: String? { text.firstMatch(of: /#\s*(KHO-\d+)/).map { String($0.1) } }
-
     /// The words of each simple command in it, without what the shell itself does: variables before the command, keywords, redirections.
     ///
     /// It knows as much of the shell as documents use: quotation marks, lists, pipes, groups and `$(…)`.

@@ -30,7 +30,7 @@ extension ProcessTests {
             #expect(throws: Failure.self) { try plain.answer() }
         }
 
-        /// The exit codes of docs/clients/http-gateway.md.
+        /// The exit codes of `kho-http --help`.
         @Test func itEndsAsItsManualSays() async throws {
             let http = try await HTTPWorld.ready()
             let program = try World.programs + "/kho-http"

@@ -10,7 +10,7 @@ extension ProcessTests {
         private func nginx(before http: HTTPWorld) async throws -> LocalHTTP {
             let manual = try Files.text(
                 "\(#filePath)".replacing(
-                    "Tests/ProcessTests/HTTPProxyTests.swift", with: "docs/clients/http-gateway.md"))
+                    "Tests/ProcessTests/HTTPProxyTests.swift", with: "docs/clients/gateways.md"))
             let block = try #require(manual.split(separator: "```").first { $0.hasPrefix("nginx\n") })
             let port = HeldPort.forGood(1)[0], base = http.world.folder + "/nginx"
             let folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map { "\($0)_temp_path \(base)-\($0);" }

@@ -66,7 +66,7 @@ extension ProcessTests {
         _ = try await small.succeed(["cert", "revoke", "--older-than", "\(folder)/s1.crt"])
         await #expect(throws: KhoError.self) { try await write() }
         await #expect(throws: KhoError.self) { _ = try await lost.describe() }
-        // Clients of every language know this refusal by its words, which docs/reference/protocol.md states.
+        // Clients of every language know this refusal by its words, which docs/internals/protocol.md states.
         let refusal = await #expect(throws: KhoError.self) { _ = try await client("lost-s1").describe() }
         guard case .node(let wire)? = refusal else { throw Failure("\(String(describing: refusal))") }
         #expect(wire.cause == .certificateRevoked && wire.code == .unauthenticated)

@@ -2,7 +2,7 @@ import CLoadSockets
 import Core
 
 /// What Kho's clients ask of a server's certificate beside its authority: it is for the host that was named, and
-/// belongs to a node of the cluster (docs/reference/protocol.md, section 3).
+/// belongs to a node of the cluster (docs/internals/protocol.md, section 3).
 package struct NodeCheck: Sendable {
     private let cluster: String
     private let hosts: [Endpoint: String]

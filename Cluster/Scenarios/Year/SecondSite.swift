@@ -2,7 +2,7 @@ import AdminWire
 import Core
 import Harness
 
-/// The steps of docs/operating/second-site.md.
+/// The steps of "A second site" in docs/reference/recovery-by-hand.md.
 @Director struct SecondSite {
     /// A moment, and an index that is later than every answer until then. The standby has stored that index.
     typealias Cut = (time: MonotonicTime, index: UInt64)

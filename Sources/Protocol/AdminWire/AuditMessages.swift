@@ -80,7 +80,7 @@ package struct AuditPage: AdminObject {
     }
 }
 
-/// An `administration` or `stewardship` line of an audit file (docs/reference/disk-format.md).
+/// An `administration` or `stewardship` line of an audit file (docs/internals/disk-format.md).
 package struct AuditAct: AdminObject {
     /// The time, as ISO 8601 in UTC with milliseconds, so the texts sort as the times do.
     package var time = ""

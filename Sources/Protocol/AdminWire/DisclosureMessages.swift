@@ -62,7 +62,7 @@ package struct LogVerifyRequest: AdminRequestBody {
 
 /// The answer of `disclosure.search` and `disclosure.verify`.
 package struct LogPiece: AdminObject {
-    /// Lines that were found, or logs that were verified (docs/sharing/disclosures.md). May be empty although more
+    /// Lines that were found, or logs that were verified (docs/reference/disclosure-log.md). May be empty although more
     /// follow.
     package var rows: [Document] = []
     /// What could not be read, as sentences.

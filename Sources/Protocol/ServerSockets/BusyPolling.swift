@@ -7,7 +7,7 @@ import NIOCore
 ///
 /// To sleep and to be woken costs more than a GET: the system gives the processor back, and another one, in a virtual machine with the host's help, has to call for it again: tens of
 /// microseconds, much of them processor time. What a client asks next often comes sooner than that; and where it does not, the shorter the sleep, the more likely has the host not yet given
-/// the processor away (docs/internals/performance.md).
+/// the processor away (Sources/Server/QueryService/README.md).
 ///
 /// swift-nio does not look at sockets as long as there are tasks, and sleeps when there are none. So the sockets are known here too, to an epoll instance that says nothing but whether one of
 /// them has something: then the loop, which is left to itself, finds it at once. Before each look whoever else wants this processor has it. What others have the loop do comes to its turn

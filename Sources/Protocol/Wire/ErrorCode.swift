@@ -1,5 +1,5 @@
 /// Every error of KHO/1 with its stable number, its class, what a client may do, and its text in two languages. The table is
-/// repeated in docs/reference/protocol.md, and a test compares the two.
+/// repeated in docs/internals/protocol.md, and a test compares the two.
 ///
 /// 1xxx the protocol, 2xxx who and what right, 3xxx the request, 4xxx load, 5xxx availability, 6xxx sessions, 9xxx the rest.
 public enum ErrorCode: UInt16, Sendable, CaseIterable {

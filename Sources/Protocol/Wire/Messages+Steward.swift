@@ -1,7 +1,7 @@
 import Core
 
 /// The methods of STEWARD, by their names on the wire. The administration port carries the same ones in
-/// `StewardshipRequest`. The table is repeated in docs/reference/protocol.md, and a test compares the two.
+/// `StewardshipRequest`. The table is repeated in docs/internals/protocol.md, and a test compares the two.
 package enum StewardMethod: RawRepresentable, CaseIterable, Hashable, Sendable {
     case catalogue, agreements, due, usage, annex, sharing, published, erasure, agency, preview
     /// Announces an undo, whose writes are ordinary ones, to the audit file.

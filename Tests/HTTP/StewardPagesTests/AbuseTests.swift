@@ -2,7 +2,7 @@ import Harness
 import TestSupport
 import Testing
 
-/// The attempts under "Defences" of docs/sharing/steward-pages.md.
+/// The attempts under "The pages for stewards" of docs/concepts/security.md.
 @Suite(.serialized, StewardOffice.Scope()) struct AbuseTests {
     private typealias Fields = [(String, String)]
 

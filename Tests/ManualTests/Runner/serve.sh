@@ -13,4 +13,3 @@ while read -r step_script; do
     source "$step_script" </dev/null >>"$step_script.out" 2>&1
     echo "$? $step_inner_status"
 done
-exit 0

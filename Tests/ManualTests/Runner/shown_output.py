@@ -29,7 +29,17 @@ VARYING = [
 
 
 def matches(shown: str, output: str, any_numbers: bool = False) -> bool:
-    """Whether the two are equal apart from white space and what varies. In `shown`, … is any text."""
+    """Whether the two are equal apart from white space and what varies. In `shown`, … is any text.
+
+    >>> matches("ca07… n1 2026-12-30T13:39:14Z", "9f31…  n1  2027-01-02T00:00:01.5+07:00")
+    True
+    >>> matches("a … c … e", "a b c d e"), matches("a … c", "a b c d"), matches("", "a warning")
+    (True, False, False)
+    >>> matches("key 024090000001", "key 024090000002")
+    False
+    >>> matches("7 rows", "1,000 rows", any_numbers=True), matches("KHO-2003", "KHO-2004", any_numbers=True)
+    (True, False)
+    """
     varying = [*VARYING, (NUMBER, NUMBER)] if any_numbers else VARYING
     parts = re.sub(SHORTENED_ID, "…", shown).split("…")
     first, *others = (pattern_of(part, varying) for part in parts)

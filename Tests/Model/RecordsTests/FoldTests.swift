@@ -29,7 +29,7 @@ import Testing
         for folding in Folding.allCases { #expect(Fold.text(text, by: folding).utf8.elementsEqual(folded.utf8)) }
     }
 
-    /// The digest was computed from Python's `unicodedata` 14.0.0, by the table in docs/reference/protocol.md.
+    /// The digest was computed from Python's `unicodedata` 14.0.0, by the table in docs/internals/protocol.md.
     @Test func folding2HasAFixedDigestAlsoAfterFolding1() {
         var text: String = ""
         for value in [0..<0x20000, 0xE0000..<0xE0200].joined() {

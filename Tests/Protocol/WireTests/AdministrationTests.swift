@@ -9,7 +9,7 @@ import Testing
     @Test func theSpecificationListsEveryMethodWithItsProperties() throws {
         let root = Vectors.folder.deletingLastPathComponent().deletingLastPathComponent()
         let text = try String(
-            contentsOf: root.appendingPathComponent("docs/reference/admin-protocol.md"), encoding: .utf8)
+            contentsOf: root.appendingPathComponent("docs/internals/admin-protocol.md"), encoding: .utf8)
         let table = text.components(separatedBy: "\n").drop { !$0.hasPrefix("| method | changes |") }
             .prefix { $0.hasPrefix("|") }.dropFirst(2)
         let listed = table.map { row in
@@ -26,7 +26,7 @@ import Testing
     @Test func theSpecificationListsEveryStewardMethod() throws {
         let root = Vectors.folder.deletingLastPathComponent().deletingLastPathComponent()
         let text = try String(
-            contentsOf: root.appendingPathComponent("docs/reference/admin-protocol.md"), encoding: .utf8)
+            contentsOf: root.appendingPathComponent("docs/internals/admin-protocol.md"), encoding: .utf8)
         let table = text.components(separatedBy: "\n").drop { !$0.hasPrefix("| steward method |") }
             .prefix { $0.hasPrefix("|") }.dropFirst(2)
         let listed = table.map { row in

@@ -8,12 +8,12 @@ import Testing
 @Suite struct ErrorTests {
     /// Numbers that were published never change their meaning.
     @Test func theSpecificationsTableIsTheCodesTable() throws {
-        let document = Vectors.folder.deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent("docs/reference/protocol.md")
+        let document = Vectors.folder.deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent("docs/internals/protocol.md")
         let text = try String(contentsOf: document, encoding: .utf8)
         for code in ErrorCode.allCases {
             let row =
                 "| \(code.rawValue) | `\(code.name)` | \(code.errorClass.rawValue) | \(code.retry.rawValue) | \(code.errorClass.httpStatus) | \(code.english) | \(code.vietnamese) |"
-            #expect(text.contains(row), "docs/reference/protocol.md lacks: \(row)")
+            #expect(text.contains(row), "docs/internals/protocol.md lacks: \(row)")
         }
         let paused = WireError.paused
         #expect(text.contains("| \(paused.number) | `PAUSED` | 3 | 0 | 403 | \(paused.english) | \(paused.vietnamese) |"))
@@ -24,10 +24,10 @@ import Testing
         }
         for opcode in Opcode.allCases {
             let number = "0x" + Hex.encode([opcode.rawValue]).uppercased()
-            #expect(text.contains("| \(number) | `\(opcode.specName)` |"), "docs/reference/protocol.md lacks \(number) \(opcode.specName)")
+            #expect(text.contains("| \(number) | `\(opcode.specName)` |"), "docs/internals/protocol.md lacks \(number) \(opcode.specName)")
         }
         for rule in SchemaRule.allCases {
-            #expect(text.contains("| \(rule.rawValue) | \(rule.text) |"), "docs/reference/protocol.md lacks the rule \(rule)")
+            #expect(text.contains("| \(rule.rawValue) | \(rule.text) |"), "docs/internals/protocol.md lacks the rule \(rule)")
         }
     }
 

@@ -45,7 +45,7 @@ struct ConfigurationKey {
             "peers.NAME", .described("none"),
             """
             The peer address at which the node `NAME` is tried first. It is needed only when [all nodes move at \
-            once](../operating/members.md), and may stay afterwards.
+            once](by-hand.md#move-a-node), and may stay afterwards.
             """),
         Self("tls.certificate", .required, "The node's certificate."),
         Self("tls.key", .required, "The certificate's private key."),
@@ -56,8 +56,8 @@ struct ConfigurationKey {
         Self(
             "backup.key", .described("none"),
             """
-            The [key file](../operating/backup-key.md), or `credential:NAME` for a systemd credential. Without it the \
-            node makes no [backups](../operating/backup.md).
+            The [key file](../operating/backup.md), or `credential:NAME` for a systemd credential. Without it the \
+            node makes no backups.
             """),
         Self(
             "disclosures.folder",
@@ -65,7 +65,7 @@ struct ConfigurationKey {
                 "beside the data directory: `disclosures` if that is named `data`, otherwise its name and `-disclosures`"
             ),
             """
-            The node's own folder for the [disclosure log](../sharing/disclosures.md), best on a disk of its own. Set \
+            The node's own folder for the [disclosure log](disclosure-log.md#files), best on a disk of its own. Set \
             it before you rename a data directory. The node locks the folder, and a second node writes nothing there.
             """),
         Self(
@@ -74,7 +74,7 @@ struct ConfigurationKey {
         Self(
             "archive.folder", .described("none: the node does not archive"),
             """
-            The local folder of the [archive](disk-format.md#the-archive), in which the timer stores its backups too. \
+            The local folder of the [archive](storage.md#archive), in which the timer stores its backups too. \
             It needs `backup.key`.
             """),
         Self(
@@ -120,7 +120,7 @@ struct ConfigurationKey {
             "The bytes per second at which the node sends a snapshot to another, or rewrites its state."),
         Self(
             "storage.rewrite_days", .value("7"),
-            "Deleted records [leave the node's files](../operating/rewrite.md) within so many days. 0 means never."),
+            "Deleted records [leave the node's files](storage.md#rewrite) within so many days. 0 means never."),
         Self(
             "storage.page_reader", .value("true"),
             "With `false`, LMDB alone reads the state. That is slower, and scans check no page numbers."),
@@ -195,14 +195,14 @@ struct ConfigurationKey {
         Self(
             "steward.records", .described("none"),
             """
-            `"read"` adds [tables and files](../sharing/steward-pages.md#records-in-the-browser) to the pages for \
+            `"read"` adds [tables and files](../sharing/clerks.md) to the pages for \
             stewards, and `"write"` uploads too.
             """),
         Self(
             "steward.sign_out", .described("none"),
             """
             The address that ends the proxy's session. With the table `[steward]`, even an empty one, the instance \
-            serves only the [pages for stewards](../sharing/steward-pages.md).
+            serves only the [pages for stewards](../sharing/stewards.md).
             """),
         Self(
             "files.max_size", .value(#""256 MiB""#), "The largest upload."),

@@ -102,8 +102,8 @@ import Testing
 
         ## khod
 
-        [n1.toml](../../Cluster/Example/n1.toml) is an example for a storage node, and
-        [q1.toml](../../Cluster/Example/q1.toml) for a query node. A service that listens on `0.0.0.0` or `::` needs
+        The package installs `/etc/kho/storage.toml.example` for a storage node, and
+        `/etc/kho/query.toml.example` for a query node. A service that listens on `0.0.0.0` or `::` needs
         its `advertise` key, and so does one behind NAT.
 
         \(storage.table(ConfigurationKey.ofEveryNode))
@@ -118,7 +118,7 @@ import Testing
 
         ## kho-http
 
-        [kho-http.toml.example](../../Cluster/Packages/kho-http.toml.example) is an example. `kho-http --check`
+        The package installs `/etc/kho/kho-http.toml.example`. `kho-http --check`
         validates the file and the certificates, and exits.
 
         \(gateway.table(ConfigurationKey.ofTheGateway))

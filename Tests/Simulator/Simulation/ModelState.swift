@@ -256,7 +256,7 @@ struct ModelState {
 
     // MARK: Digests
 
-    /// What a store with these records says of its dataset: its number, how many records, their digest (docs/reference/disk-format.md).
+    /// What a store with these records says of its dataset: its number, how many records, their digest (docs/internals/disk-format.md).
     var figures: String {
         guard !records.isEmpty else { return "" }
         var sum = RecordsDigest()

@@ -266,7 +266,7 @@ extension World {
         trace.line("\(moment) \(node.id)'s directory is copied, at its start \(node.start.number)")
     }
 
-    /// Never where a node has voted alone, since it would do so again without a word to anybody: one of the limits in docs/internals/architecture.md.
+    /// Never where a node has voted alone, since it would do so again without a word to anybody: one of the limits in Sources/Consensus/Admission/README.md.
     /// One at a time, and only where the others have met a later start than the one with which it will come. What was committed with its help alone may be
     /// on one other disk: it stays, for those who have it not cannot lead without those who have.
     private func canBePutBack(_ node: SimulatedNode) -> Bool {
@@ -287,7 +287,7 @@ extension World {
     }
 
     /// It was put back, and not all others know. Each start that nobody hears of brings it nearer to a number that nobody has met: one of the limits in
-    /// docs/internals/architecture.md.
+    /// Sources/Consensus/Admission/README.md.
     private func isToBeRefused(_ node: SimulatedNode) -> Bool {
         guard node.isPutBack else { return false }
         let later = PeerStart(number: .max - 1, mark: 0)
@@ -304,7 +304,7 @@ extension World {
         }
     }
 
-    /// A member with an empty directory has met nobody, and would hear a directory that the others refuse: one of the limits in docs/internals/architecture.md.
+    /// A member with an empty directory has met nobody, and would hear a directory that the others refuse: one of the limits in Sources/Consensus/Admission/README.md.
     var nobodyIsToBeReplaced: Bool { nodes.allSatisfy { !$0.isToBeReplaced } }
     /// What a state that rots is rebuilt from must not be lost: it may be the last good copy.
     private var nobodyIsRotten: Bool { nodes.allSatisfy { !$0.isRotten } }

@@ -145,7 +145,7 @@ extension World {
     }
 
     /// The bit that flipped lay in what was synced last, and power was lost before the disk could say so: nobody can tell it from a write that was cut short
-    /// (docs/reference/disk-format.md, "The limit"). The node would go on with less than it has acknowledged, so the world counts it as lost.
+    /// (docs/internals/disk-format.md, "The limit"). The node would go on with less than it has acknowledged, so the world counts it as lost.
     private func hasLostItsLastSync(_ node: SimulatedNode, _ recovered: RecoveredLog) -> Bool {
         let last = recovered.entries.last?.index ?? recovered.base.index
         guard node.isDamaged, last < node.truth.durable, last >= node.truth.durableBefore else { return false }

@@ -14,7 +14,7 @@ import Testing
     /// log. 3984, 7729, 7933: a majority that was none, by a membership not read yet or with a state that had to be rebuilt. 11145: a leader learnt from
     /// the state that rebuilt its own what was committed, and was said to have counted it. 12642: a disk too full for the log to begin anew at a start.
     /// 1564: a damaged voter whose log was full took no entry that its leader needed it for, and the leader knew too little to rebuild it.
-    /// 50989: a bit flipped in what was synced last before a power cut, which no log can tell from a write that was cut short (docs/reference/disk-format.md, "The limit").
+    /// 50989: a bit flipped in what was synced last before a power cut, which no log can tell from a write that was cut short (docs/internals/disk-format.md, "The limit").
     /// 14360: a voter's new directory received the log from its beginning, and led by a membership in which its predecessor had been the only voter.
     static let saved: [(seed: UInt64, events: Int)] = [
         (9, 4_000), (21, 4_000), (92, 4_000), (120, 4_000), (128, 4_000), (5_073, 10_000), (5_364, 10_000), (6_228, 10_000), (6_941, 10_000),

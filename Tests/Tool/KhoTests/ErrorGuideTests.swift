@@ -89,8 +89,8 @@ import Testing
             # Errors
 
             What each error number of Kho means, what usually causes it and what to do. `kho help KHO-2003` prints the same,
-            also [in Vietnamese](../operating/command-line.md#messages-in-vietnamese). Numbers never change their meaning. How programs treat
-            errors of nodes: [protocol.md](protocol.md#14-errors).
+            also [in Vietnamese](command-line.md#messages-in-vietnamese). Numbers never change their meaning. How programs treat
+            errors of nodes: [the protocol](../internals/protocol.md#14-errors).
 
             """
         for group in ErrorGuide.groups {

@@ -27,7 +27,7 @@ final class ApplyLane: LaneWork {
     private static let interestNanoseconds: UInt64 = 20_000_000
 
     /// Operations of entries that are applied at once, though nobody waits for them: enough for pages and sessions that several of them change, and so few that others hardly wait for a
-    /// processor meanwhile and the entries are still in its caches (docs/internals/performance.md).
+    /// processor meanwhile and the entries are still in its caches (Sources/Consensus/Replica/README.md).
     private static let portionOperations = 512
     /// What a step of a build counts in a portion, so that a whole group is one and is sorted together.
     private static let stepOperations: Int = portionOperations / Limits.indexGroupSteps

@@ -4,7 +4,7 @@ import Raft
 /// Proposals on their way into a leader's log, and when they go: many together, where many come.
 ///
 /// What a batch costs is mostly the same however many it holds: a message to each member and its answer, a sync on each of their disks, and a dozen wake-ups of five processes, half a millisecond of
-/// processor time in all, and several times that on a slow machine (docs/internals/performance.md). So a batch begins no sooner than a pause after the one before, and what comes meanwhile goes with it. Where
+/// processor time in all, and several times that on a slow machine (Sources/Consensus/Replica/README.md). So a batch begins no sooner than a pause after the one before, and what comes meanwhile goes with it. Where
 /// few come, the pause ends as soon as the one before is committed: who writes alone waits for nobody, and a few who write at the same time take turns together. PostgreSQL's `commit_delay` and
 /// `commit_siblings` are alike.
 ///

@@ -9,7 +9,7 @@ extension Limits {
     static let rewriteCleanUpMilliseconds: UInt64 = 2 * Standbys.keptMilliseconds
 }
 
-/// One rewrite: asks one lane after another for its part (docs/internals/rewrite.md). Owned by the loop.
+/// One rewrite: asks one lane after another for its part (Sources/Consensus/Replica/README.md). Owned by the loop.
 final class Rewrite {
     private enum Step {
         /// The receiver, the room and the log's clean segment.

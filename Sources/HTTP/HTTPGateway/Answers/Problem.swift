@@ -99,7 +99,7 @@ extension String {
 }
 
 extension ErrorCode {
-    /// The status that docs/reference/protocol.md gives. A failed precondition and an unreadable file get HTTP's own.
+    /// The status that docs/internals/protocol.md gives. A failed precondition and an unreadable file get HTTP's own.
     var webStatus: HTTPResponseStatus {
         switch self {
         case .conflict: .preconditionFailed

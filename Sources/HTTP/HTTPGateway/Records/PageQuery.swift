@@ -5,7 +5,7 @@ import Tabular
 
 /// Which records of a dataset a page is to have, from the parameters of a URL or the members of a JSON object.
 struct PageQuery: Sendable, Equatable {
-    /// A condition as in docs/reference/protocol.md, section 10.
+    /// A condition as in docs/internals/protocol.md, section 10.
     var condition = ""
     var prefix = ""
     /// Names of fields; nil for all.

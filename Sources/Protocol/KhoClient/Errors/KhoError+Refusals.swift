@@ -38,7 +38,7 @@ extension KhoError {
 
 extension WireError {
     /// Whether it is the outcome of the write itself: no attempt has taken effect, and none will. Any other refusal may
-    /// be of one attempt alone (docs/reference/protocol.md, section 12).
+    /// be of one attempt alone (docs/internals/protocol.md, section 12).
     var isFinal: Bool {
         [ErrorCode.conflict, .notFound, .schemaViolation, .invalidRequest].contains { $0.rawValue == number }
             || number == Self.catalogueChanged.number || number == Self.duplicate.number

@@ -39,7 +39,7 @@ final class NodeMonitor: Sendable {
     /// Members that have not answered this node, which leads, for 10 s.
     var deaf: [NodeID] { seen.withLock { $0.members.deaf } }
 
-    /// The alarms of section "Alarms" in docs/operating/monitor.md, and whether this node raises them.
+    /// The alarms of section "Alarms" in docs/reference/health-and-metrics.md, and whether this node raises them.
     func judged(
         _ status: ReplicaStatus, _ stack: ReplicaStack, _ runtime: NodeRuntime
     ) -> [(name: String, isRaised: Bool)] {

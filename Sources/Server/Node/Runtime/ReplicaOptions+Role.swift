@@ -6,7 +6,7 @@ import Store
 
 /// What a replica of this node is made with: a storage node's may lead, a query node's never does, and clients wait for it.
 extension ReplicaOptions {
-    /// How far a storage node's state may be behind what is committed, as long as nobody waits for it there; and the entries and bytes that it applies in one transaction. A page that several entries of this time change is written once (docs/internals/performance.md). LMDB keeps a transaction's pages in memory: of so many entries with a
+    /// How far a storage node's state may be behind what is committed, as long as nobody waits for it there; and the entries and bytes that it applies in one transaction. A page that several entries of this time change is written once (Sources/Consensus/Replica/README.md). LMDB keeps a transaction's pages in memory: of so many entries with a
     /// small record each 64 MiB, if no two share a page; of imports in scattered order, which have more records to a byte, some 150 MiB.
     static let storageCommitPauseMilliseconds: UInt64 = 1_000, storageApplyEntries = 16_384, storageApplyBytes = 16 << 20
 

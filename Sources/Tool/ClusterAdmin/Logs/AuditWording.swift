@@ -7,7 +7,7 @@ import Localization
 
 /// The cells of `kho audit` in the reader's language.
 ///
-/// An audit file joins Kho's English words and users' codes into one text (docs/reference/disk-format.md). The text is
+/// An audit file joins Kho's English words and users' codes into one text (docs/internals/disk-format.md). The text is
 /// taken apart here, so that a code is never read as a word. What has no known form stays as it is.
 package enum AuditWording {
     /// The command, if it has a word that is not typed: `node backup (sent)`.

@@ -1,7 +1,7 @@
 import Core
 import Records
 
-/// What a read costs at one index, by "A daily limit" in docs/sharing/disclosures.md. Only `count` is personal.
+/// What a read costs at one index, by "Daily limits" in docs/reference/disclosure-log.md. Only `count` is personal.
 struct LimitsOracle {
     let moment: RightsHistory.Moment
     let usage: ModelUsage

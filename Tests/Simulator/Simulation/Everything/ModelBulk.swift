@@ -2,8 +2,8 @@ import Core
 import Records
 import Store
 
-/// The dataset `bulk` and its indexes, by docs/data/indexes.md. It lists at most one index, of `name` or of
-/// `fold(name)`. No two names differ only by folding.
+/// The dataset `bulk` and its indexes, by docs/reference/access-and-queries.md. It lists at most one index, of `name`
+/// or of `fold(name)`. No two names differ only by folding.
 struct ModelBulk {
     /// An index that is in force.
     struct Index {

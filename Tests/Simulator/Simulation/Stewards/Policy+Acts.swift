@@ -3,7 +3,7 @@ import Core
 import Records
 import Store
 
-/// What the verbs of docs/sharing/stewardship.md do, as far as `StewardsWorkload` uses them.
+/// What the verbs of docs/reference/sharing.md do, as far as `StewardsWorkload` uses them.
 extension Policy {
     /// What an agreement has that a steward has proposed.
     struct Proposal: Equatable {

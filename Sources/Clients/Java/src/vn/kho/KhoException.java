@@ -90,7 +90,7 @@ public class KhoException extends RuntimeException {
         }
     }
 
-    /** The error's number, which never changes: 3001 of KHO-3001. All are in docs/reference/protocol.md, section 14. */
+    /** The error's number, which never changes: 3001 of KHO-3001. All are in docs/internals/protocol.md, section 14. */
     public int number() {
         return error.number;
     }
@@ -120,7 +120,7 @@ public class KhoException extends RuntimeException {
         return error.operation;
     }
 
-    /** The rule of the schema that a value breaks: docs/reference/protocol.md, section 14; 0 for none. */
+    /** The rule of the schema that a value breaks: docs/internals/protocol.md, section 14; 0 for none. */
     public int rule() {
         return error.rule;
     }

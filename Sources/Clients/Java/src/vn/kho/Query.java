@@ -34,7 +34,7 @@ public final class Query {
         return ALL;
     }
 
-    /** Records of which this holds, written as in SQL's WHERE: docs/reference/protocol.md, section 10. */
+    /** Records of which this holds, written as in SQL's WHERE: docs/internals/protocol.md, section 10. */
     public Query where(String condition) {
         return new Query(prefix, from, to, condition, order, fields, limit);
     }
