@@ -74,7 +74,7 @@ import Testing
         }
     }
 
-    /// No package has the manual, so a message names a command or says the step.
+    /// No package has the Markdown pages, so a message names a command or says the step.
     @Test func noMessageNamesAPageOfTheCheckout() throws {
         for file in try package.swiftFiles(below: "Sources") {
             for line in file.places(of: Array(".md".utf8)).map(file.line(at:)) where !line.isComment {
