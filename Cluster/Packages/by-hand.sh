@@ -1,4 +1,4 @@
-# Sets up nodes as docs/operating/install.md says: for the clusters of the last release.
+# Sets up nodes as docs/reference/by-hand.md says: for the clusters of the last release.
 # shellcheck shell=bash disable=SC2154 # `test` and its parts set $address, $here, $kho, $machines, $nodes and $scratch
 
 "$here/examples" "$scratch/examples"

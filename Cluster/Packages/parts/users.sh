@@ -16,8 +16,10 @@ expect as_user 'kho start --background'
 expect as_user 'kho get example 0001 --context owner'
 
 say "the same folder grows to three storage nodes, by the manual's commands"
-awk '/^## Grow it/ { found = 1 } found && /^```$/ { exit } prints; found && /^```sh$/ { prints = 1 }' \
-    "$here/../../docs/start.md" >"$machines/n5/home/an/grow.sh"
+# A script is faster than a reader, so it repeats a command until the new node is ready for it.
+awk '/^## Grow/ { found = 1 } /^```$/ { prints = 0 } prints; found && /^```sh$/ { prints = 1 }' \
+    "$here/../../docs/operating/members.md" |
+    sed '1s/^/cd kho-data; /; s/:74/:75/g; s/^kho member .*/until &; do sleep 1; done/' >"$machines/n5/home/an/grow.sh"
 expect as_user 'timeout 300 bash -e grow.sh'
 expect as_user 'kho member list -o csv'
 [ "$(grep -c ,voter, "$scratch/last")" = 3 ] || failed "there are not three voters"
