@@ -23,7 +23,7 @@ class Manual(Case):
     make_database = PostgreSQLReader
 
     def test_from_psql_into_kho_and_on_to_pandas(self):
-        dataset = block("concepts/catalogue.md", "# dataset.yaml")
+        dataset = block("share-a-dataset.md", "# dataset.yaml")
         self.cluster.kho("apply -f -", dataset.replace("my-agency", "owner"))
         households = self.owner.dataset("ho-kinh-doanh")
         for key in ("01", "gone"):
@@ -33,7 +33,8 @@ class Manual(Case):
             "('01', 'Quán \"Đào\"\n\\', '07600', date '2026-12-31'), ('02', 'NULL', '07600', NULL)"
         )
         environment = self.cluster.environment | {"DATABASE_URL": self.database.url}
-        subprocess.run(block("data/copy.md", "psql"), shell=True, check=True, cwd=self.cluster.folder, env=environment)
+        command = block("data/import-export.md", "psql")
+        subprocess.run(command, shell=True, check=True, cwd=self.cluster.folder, env=environment)
         with contextlib.redirect_stdout(io.StringIO()) as printed:
             exec(block("clients/libraries.md", "frame ="), {"kho": kho, "client": self.owner})
         self.assertRegex(printed.getvalue(), "07600 +70")
@@ -43,7 +44,7 @@ class Manual(Case):
         )
 
     def test_the_conversions_of_columns(self):
-        selected = re.findall(r"`([^`]+) AS x`", (DOCS / "data/copy.md").read_text())
+        selected = re.findall(r"`([^`]+) AS x`", (DOCS / "reference/file-rules.md").read_text())
         moment = datetime.datetime.fromisoformat("2026-12-31T00:00:00.120Z")
         values = {
             "timestamp": ("timestamptz '2026-12-31 07:00:00.120456+07'", moment),
