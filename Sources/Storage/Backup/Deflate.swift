@@ -1,6 +1,6 @@
 import Compression
 
-/// zlib's format (RFC 1950), at the speed that a disk and a network are not slower than: 64 KiB and more at 0.3 GB/s on one processor.
+/// zlib's format (RFC 1950), for blocks of 64 KiB and more. Its speed on one processor bounds that of a backup.
 enum Deflate {
     /// The bytes compressed; nil if they would not be smaller.
     static func compressed(_ bytes: [UInt8]) -> [UInt8]? {
