@@ -8,7 +8,7 @@ package struct ImportProgress: Equatable, Sendable {
     package var line = 0
     package var read = 0
     package var written = 0
-    /// At least so many of the `written` records had the file's values already.
+    /// Those of `written` that had the file's values already, perhaps from an interrupted attempt.
     package var unchanged: Int = 0
     package var rejected = 0
     /// The log index of the last write.

@@ -43,14 +43,16 @@ package struct UndoReport {
             .map { HumanText.grouped($0) }
         StandardStreams.note(
             "records: \(counts[0]) to restore, \(counts[1]) to delete, \(counts[2]) unchanged, \(counts[3]) not undone")
-        if plan.changes == 0 || plan.unchanged > 0 {
-            StandardStreams.note(
-                "if a wrong import ran twice, even in part, undo one period over both runs; kho archive writes lists them"
-            )
-        }
         if plan.changes > 0, plan.mayMissSkippedRows {
             StandardStreams.warn(
                 "if a file was imported later, its unchanged rows are undone too: import that file again afterwards")
+        }
+        // A second run writes one row of each batch, which is then kept.
+        if plan.changes == 0 || plan.unchanged > 0 || plan.mayMissSkippedRows && plan.rejects.contains(where: \.isKept)
+        {
+            StandardStreams.note(
+                "if a wrong import ran twice, even in part, undo one period over both runs; kho archive writes lists them"
+            )
         }
         if plan.erased > 0 { StandardStreams.note("records that stay erased: \(HumanText.grouped(plan.erased))") }
         if plan.hasUnmarkedDeletions { StandardStreams.warn(LaterErasures.unmarked) }
