@@ -47,13 +47,9 @@ package struct UndoReport {
             StandardStreams.warn(
                 "if a file was imported later, its unchanged rows are undone too: import that file again afterwards")
         }
-        // A second run writes one row of each batch, which is then kept.
-        if plan.changes == 0 || plan.unchanged > 0 || plan.mayMissSkippedRows && plan.rejects.contains(where: \.isKept)
-        {
-            StandardStreams.note(
-                "if a wrong import ran twice, even in part, undo one period over both runs; kho archive writes lists them"
-            )
-        }
+        // The log cannot tell, since a second run skips the rows that the first has written.
+        StandardStreams.note(
+            "if a wrong import ran twice, even in part, undo one period over both runs; kho archive writes lists them")
         if plan.erased > 0 { StandardStreams.note("records that stay erased: \(HumanText.grouped(plan.erased))") }
         if plan.hasUnmarkedDeletions { StandardStreams.warn(LaterErasures.unmarked) }
         if !plan.isCurrent {
