@@ -127,7 +127,7 @@ END
 gateway kho 7592 $'[tokens]\nheader = "X-JWT-Assertion"'
 [ -z "${before:-}" ] || PATH="$before:$PATH" gateway before 7597 $'[tokens]\nheader = "X-JWT-Assertion"'
 for side in 7591 7592 ${before:+7597}; do
-    wait_until curl -sSf -H @first.header http://127.0.0.1:$side/v1/datasets/business/records/1000000000
+    wait_until curl -sSf -H @first.header "http://127.0.0.1:$side/v1/datasets/business/records/1000000000"
 done
 [[ $only == *page* ]] || return 0
 
