@@ -31,7 +31,7 @@ enum ReplicaMessage: Equatable, Sendable {
     /// The leader has applied this step of a long job, and asks to be told when the receiver has.
     case stepQuestion(LogPosition)
     /// The sender has applied the step at this index. If it takes groups of steps, a byte 1 follows.
-    case stepReport(LogIndex, takesGroups: Bool = false)
+    case stepReport(LogIndex, wanting: StepSize = .whole)
     /// Asks a voter that knows `Level.comparesClocks` for its wall clock. `askedAt`: the sender's monotonic clock.
     case clockQuestion(askedAt: Int64)
     /// `wall`: milliseconds since 1970.
@@ -125,10 +125,10 @@ enum ReplicaMessage: Equatable, Sendable {
             out.write(UInt8(12))
             out.write(position.index.rawValue)
             out.write(position.term.rawValue)
-        case let .stepReport(index, takesGroups):
+        case let .stepReport(index, size):
             out.write(UInt8(13))
             out.write(index.rawValue)
-            if takesGroups { out.write(UInt8(1)) }
+            if size != .whole { out.write(size.rawValue) }
         }
         return out.bytes
     }
@@ -155,7 +155,7 @@ enum ReplicaMessage: Equatable, Sendable {
                 return .stepQuestion(LogPosition(index: index, term: Term(try reader.readUInt64())))
             case 13:
                 let index = LogIndex(try reader.readUInt64())
-                return .stepReport(index, takesGroups: reader.remaining > 0 ? try reader.readUInt8() == 1 : false)
+                return .stepReport(index, wanting: reader.isAtEnd ? .whole : StepSize(rawValue: try reader.readUInt8()) ?? .whole)
             case 14:
                 let id = try reader.readUInt64()
                 return .forward(id: id, payloads: try Self.group(&reader) { reader throws(DecodingError) in

@@ -125,7 +125,7 @@ import Testing
             return answer.take(atMostNanoseconds: 20_000_000_000)?.first
         }
         #expect(try proposed() == 1, "no member has reported yet")
-        cluster.replicas[query]?.pauseBetweenSteps(milliseconds: 0, isWithoutClients: true)
+        cluster.replicas[query]?.pauseBetweenSteps(milliseconds: 0, size: .group)
         try cluster.wait("a group") { try proposed() == 16 }
     }
 
@@ -152,7 +152,8 @@ import Testing
     @Test func questionsAndReportsKeepTheirBytes() throws {
         let question = ReplicaMessage.stepQuestion(LogPosition(index: LogIndex(7), term: Term(2)))
         for (message, kind) in [
-            (question, UInt8(12)), (.stepReport(LogIndex(7)), 13), (.stepReport(LogIndex(7), takesGroups: true), 13),
+            (question, UInt8(12)), (.stepReport(LogIndex(7)), 13), (.stepReport(LogIndex(7), wanting: .group), 13),
+            (.stepReport(LogIndex(7), wanting: .short), 13),
         ] {
             #expect(message.encoded().first == kind)
             #expect(try ReplicaMessage(decoding: message.encoded()) == message)

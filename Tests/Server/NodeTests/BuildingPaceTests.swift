@@ -1,6 +1,4 @@
 import Core
-import Glibc
-import NIOCore
 import TestSupport
 import Testing
 import Wire
@@ -28,9 +26,21 @@ import Wire
         }
     }
 
-    @Test func lateReadsOnAQueryNodeSlowTheLeadersBuild() async throws {
+    @Test func aMemberThatWantsShortStepsGetsThem() async throws {
+        try await BuildingPair.run(records: 4_000) { pair in
+            pair.query.replica.pauseBetweenSteps(milliseconds: 0, size: .short)
+            try await pair.index(fields: 3)
+            pair.leaderBuilder.start()
+            try await pair.untilBuilt()
+            // Whole steps would be three rounds of 8. One round may pass before the member's first report.
+            #expect(pair.network.steps.withLock { $0.count } > 48)
+        }
+    }
+
+    @Test func readsOnAQueryNodeSlowTheLeadersBuild() async throws {
         try await BuildingPair.run(records: 600) { pair in
             try await pair.index(fields: 8)
+            pair.query.replica.pauseBetweenSteps(milliseconds: 1)
             let client = try await pair.connect()
             defer { client.close() }
             let get = Get(
@@ -38,10 +48,10 @@ import Wire
             var stream: UInt32 = 0
             while pair.pauseMilliseconds < 30 {
                 pair.queryBuilder.start()
+                try await until("the node knows that it has no clients") { pair.pauseMilliseconds == 0 }
                 while pair.pauseMilliseconds < 35 {
                     stream += 1
-                    try #require(stream < 2_000, "late reads make no pause")
-                    pair.group.next().execute { usleep(10_000) }
+                    try #require(stream < 20_000, "reads make no pause")
                     try client.send(get, stream)
                     try #require(try await client.answer(stream).error == nil)
                 }

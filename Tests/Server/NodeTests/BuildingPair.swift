@@ -76,6 +76,7 @@ final class BuildingPair {
             identity: LogIdentity(cluster: cluster, node: node, incarnation: Incarnation(1)),
             options: LogOptions(segmentBytes: 4 << 20, lowSpaceBytes: 1))
         var options = ReplicaOptions(node: node)
+        options.isWaitedFor = node == NodeID(2)
         let members = [NodeID(1), NodeID(2)].map {
             Membership.Member(id: $0, name: "n\($0)", peerAddress: "", adminAddress: "", incarnation: Incarnation(1))
         }

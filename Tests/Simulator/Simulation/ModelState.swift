@@ -80,8 +80,8 @@ struct ModelState {
         case let .mark(mark):
             usage.take(mark)
             return .catalogueChanged(.null)
-        case let .indexStep(number):
-            if bulk.step(number) { applied.policyIndex = entry.index }
+        case let .indexStep(number, recordsMax):
+            if bulk.step(number, records: recordsMax.map(Int.init) ?? Limits.indexStepRecords) { applied.policyIndex = entry.index }
             return .written(entry.index)
         case .gaps: return .written(entry.index)
         case let .catalogueChanges(changes, _):

@@ -82,6 +82,17 @@ import Testing
         #expect(try Command(decoding: [1, 9, 0, 0, 1, 2]) == .indexStep(index: 258))
     }
 
+    @Test func aShortStepCoversItsRecordsFromLevel5On() throws {
+        let (old, new) = (try Fixture.withFirms(600, byName), try Fixture.withFirms(600, byName))
+        try old.apply(.level(.four, actor: Fixture.admin))
+        try new.apply(.level(.five, actor: Fixture.admin))
+        let step = Command.indexStep(index: try new.indexes[0].id, recordsMax: 10)
+        #expect(throws: StoreError.self) { try old.apply(step) }
+        try new.apply(step)
+        #expect(try new.status().entries == UInt64(Limits.indexStepRecords + 10))
+        #expect(try Command(decoding: [1, 9, 0, 0, 1, 2, 10]) == .indexStep(index: 258, recordsMax: 10))
+    }
+
     @Test func whereSpaceIsShortBuildingWaitsAndAnIndexCanBeDroppedAndCleared() throws {
         let world = try Fixture.withFirms(4_200, byName)
         let dropped = try world.indexes[0]

@@ -15,6 +15,7 @@ import Testing
         }
         let districts = try (0..<4_000).map(update)
         for world in worlds {
+            try world.apply(.level(.five, actor: Fixture.admin))
             _ = try world.write(districts)
             try world.declare([Fixture.index("district", unique: 1), Fixture.index("name")])
         }
@@ -23,7 +24,9 @@ import Testing
         while try worlds[0].nextWork() != nil {
             var entries: [LogEntry] = []
             for _ in 0..<3 {
-                var command = Command.indexStep(index: indexes[Int.random(in: 0...1, using: &dice)])
+                var command = Command.indexStep(
+                    index: indexes[Int.random(in: 0...1, using: &dice)],
+                    recordsMax: Bool.random(using: &dice) ? nil : .random(in: 0...255, using: &dice))
                 if Int.random(in: 0..<3, using: &dice) == 0 {
                     let operation = try update(Int.random(in: 0..<4_000, using: &dice))
                     command = .write(

@@ -54,6 +54,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// From release 0.6.0 on:
     /// - An owner can extend agreements, which remember whether an administrator has shortened them (`extendsTerms`).
     /// - A steward can have the mark `clerk` (`knowsClerks`).
+    /// - A step of an index's build can be short (`knowsShortSteps`).
     package static let five = Level(rawValue: 5)
 
     /// The newest level that this build knows.
@@ -64,6 +65,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
         let releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"]
         return Int(rawValue) < releases.count ? releases[Int(rawValue)] : nil
     }
+
+    /// Whether a step of an index's build can name how many records it covers.
+    package var knowsShortSteps: Bool { self >= .five }
 
     /// Whether stored text is bound to the characters that every replica's runtime knows.
     package var boundsCharacters: Bool { self >= .completedDocuments }

@@ -19,11 +19,12 @@ struct ImportLoad {
     /// Bytes since memory was returned.
     private var bytes: Int = 0
 
-    /// Notes entries that are about to be applied: readers must not wait for an import or a build.
+    /// Notes entries that are about to be applied: readers must not wait for an import or a build. Short steps
+    /// keep the priority, since they come only while clients wait for this lane.
     mutating func note(_ entries: [LogEntry], _ context: ReplicaContext) {
         let isWaitedFor: Bool = context.options.isWaitedFor
         let large: Int = entries.reduce(0) { $0 + ($1.payload.count >= Self.largeEntryBytes ? $1.payload.count : 0) }
-        guard large > 0 || isWaitedFor && entries.contains(where: \.isIndexStep) else { return }
+        guard large > 0 || isWaitedFor && entries.contains(where: \.isWholeStep) else { return }
         last = context.host.now()
         bytes += large
         guard isWaitedFor, !isBack else { return }
@@ -46,11 +47,12 @@ struct ImportLoad {
 }
 
 extension LogEntry {
-    var isIndexStep: Bool {
-        // No write is so short, so none is decoded here.
-        guard kind == .command, payload.count < 16, case .indexStep? = try? Command(decoding: payload) else {
-            return false
-        }
-        return true
+    var isIndexStep: Bool { if case .indexStep? = smallCommand { true } else { false } }
+
+    fileprivate var isWholeStep: Bool { if case .indexStep(_, nil)? = smallCommand { true } else { false } }
+
+    /// No write is so small, so none is decoded here.
+    private var smallCommand: Command? {
+        kind == .command && payload.count < 16 ? try? Command(decoding: payload) : nil
     }
 }

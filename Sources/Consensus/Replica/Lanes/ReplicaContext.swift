@@ -14,8 +14,8 @@ final class ReplicaContext: Sendable {
     let inbox: Lane<ReplicaEvent>
     /// The pause between two reports of applied steps (`Replica.pauseBetweenSteps`).
     let stepPauseMilliseconds = Atomic<UInt64>(0)
-    /// Whether a node that serves clients has none at present (`Replica.pauseBetweenSteps`).
-    let isWithoutClients: Atomic<Bool> = Atomic(false)
+    /// The steps that a node with clients wants (`Replica.pauseBetweenSteps`).
+    let stepSize: Mutex<StepSize> = Mutex(.whole)
     private let failed: @Sendable (ReplicaFailure) -> Void
     private let hasFailed = Atomic(false)
     private let waitingForSpace = Mutex(Shortages())

@@ -257,7 +257,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
             clocks.hear(wall, from: node, askedAt: askedAt)
             compareClocks()
         case let .stepQuestion(position): answer(stepQuestion: position)
-        case let .stepReport(index, takesGroups): hear(stepApplied: index, takesGroups: takesGroups, from: node)
+        case let .stepReport(index, size): hear(stepApplied: index, wanting: size, from: node)
         case .snapshotBegin, .snapshotChunk, .snapshotEnd: break
         }
     }

@@ -5,8 +5,17 @@ import Synchronization
 /// The next step of a long job, which may be repeated as a group.
 struct StepProposal: Sendable {
     let payload: [UInt8]
+    let shortPayload: [UInt8]
     let stepsMax: Int
     let completion: ProposalCompletion
+
+    func payloads(of size: StepSize) -> [[UInt8]] {
+        switch size {
+        case .whole: [payload]
+        case .group: Array(repeating: payload, count: stepsMax)
+        case .short: [shortPayload]
+        }
+    }
 }
 
 /// What the loop keeps for the steps of a long job.
@@ -24,9 +33,9 @@ extension ReplicaLoop {
     /// After this time a request or its answer counts as lost.
     private static let askAgainMilliseconds: UInt64 = 500
 
-    /// A group writes each page once for all of its steps, but occupies the apply lane for as long as they all take.
-    private var takesGroups: Bool {
-        space.hasSpaceForGroups && (!options.isWaitedFor || context.isWithoutClients.load(ordering: .relaxed))
+    private var wantedSize: StepSize {
+        let size = options.isWaitedFor ? context.stepSize.withLock { $0 } : .group
+        return size == .group && !space.hasSpaceForGroups ? .whole : size
     }
 
     func propose(_ step: StepProposal) {
@@ -50,8 +59,8 @@ extension ReplicaLoop {
         ask(core.followers.filter(\.isActive).map(\.id))
     }
 
-    func hear(stepApplied index: LogIndex, takesGroups: Bool, from node: NodeID) {
-        steps.pace.hear(applied: index, takesGroupsAt: takesGroups ? host.now() : nil, from: node)
+    func hear(stepApplied index: LogIndex, wanting size: StepSize, from node: NodeID) {
+        steps.pace.hear(applied: index, wanting: size, from: node, at: host.now())
         proposeNextStep()
     }
 
@@ -67,8 +76,8 @@ extension ReplicaLoop {
         if leads, applyLane.wouldGrowFile || !steps.pace.laggards(among: core.followers).isEmpty { return }
         steps.next = nil
         guard leads else { return step.completion([.refused(.notLeader)]) }
-        let isGroup = takesGroups && steps.pace.allTakeGroups(core.followers, at: host.now())
-        propose(Array(repeating: step.payload, count: isGroup ? step.stepsMax : 1)) { [context] results in
+        let size = steps.pace.size(own: wantedSize, core.followers, at: host.now())
+        propose(step.payloads(of: size)) { [context] results in
             // Before the caller can bring the next one.
             for case .applied(_, let position) in results.reversed() {
                 context.report(.stepApplied(position, steps: results.count))
@@ -106,7 +115,7 @@ extension ReplicaLoop {
     private func report(step index: LogIndex) {
         let leader = core.status.leader
         if leader != .none, leader != options.node {
-            context.send(.stepReport(index, takesGroups: takesGroups), to: leader)
+            context.send(.stepReport(index, wanting: wantedSize), to: leader)
         }
     }
 }
@@ -115,17 +124,23 @@ extension Replica {
     /// Replicates one step of a long job, and answers once it is applied here. The step waits while a member that
     /// answers is `StepPace.aheadMax` steps behind. Only the leader can, and one step at a time; others are refused.
     ///
-    /// - Parameter stepsMax: the step is proposed so many times if every member takes groups.
-    package func propose(step payload: [UInt8], stepsMax: Int = 1, _ completion: @escaping ProposalCompletion) {
+    /// - Parameters:
+    ///   - stepsMax: the step is proposed so many times if every member takes groups.
+    ///   - short: is proposed in its place if any member wants short steps.
+    package func propose(
+        step payload: [UInt8], stepsMax: Int = 1, short: [UInt8]? = nil, _ completion: @escaping ProposalCompletion
+    ) {
         guard !isDamaged else { return completion([.refused(.notLeader)]) }
-        context.report(.proposeStep(StepProposal(payload: payload, stepsMax: stepsMax, completion: completion)))
+        let step = StepProposal(
+            payload: payload, shortPayload: short ?? payload, stepsMax: stepsMax, completion: completion)
+        context.report(.proposeStep(step))
     }
 
     /// From now on this member reports steps at least so far apart, which slows the leader's job to that pace.
     ///
-    /// - Parameter isWithoutClients: nobody would wait here for a group of steps.
-    package func pauseBetweenSteps(milliseconds: UInt64, isWithoutClients: Bool = false) {
-        context.isWithoutClients.store(isWithoutClients, ordering: .relaxed)
+    /// - Parameter size: what its clients can wait for.
+    package func pauseBetweenSteps(milliseconds: UInt64, size: StepSize = .whole) {
+        context.stepSize.withLock { $0 = size }
         context.stepPauseMilliseconds.store(milliseconds, ordering: .relaxed)
     }
 }

@@ -1,6 +1,16 @@
 import Core
 import Raft
 
+/// How much of a long job a member wants to apply at a time. The raw value is that of its report.
+package enum StepSize: UInt8, Sendable {
+    /// Releases up to 0.5.0 want no other.
+    case whole = 0
+    /// A group writes each page once for all of its steps, but occupies the apply lane for as long as they all take.
+    case group = 1
+    /// For a member whose clients wait for the apply lane.
+    case short = 2
+}
+
 /// Keeps a leader's steps of a long job, such as building an index, close to the members that must apply them too.
 ///
 /// A step is a few bytes in the log and milliseconds in the state, so no bound on the log's bytes would hold it back.
@@ -12,7 +22,7 @@ struct StepPace {
 
     /// The last `aheadMax` steps, ascending.
     private var steps: [LogPosition] = []
-    private var reports: [(node: NodeID, index: LogIndex, takesGroupsAt: MonotonicTime?)] = []
+    private var reports: [(node: NodeID, index: LogIndex, size: StepSize, at: MonotonicTime)] = []
 
     /// The last step that the leader has applied.
     var newest: LogPosition? { steps.last }
@@ -22,10 +32,10 @@ struct StepPace {
         if steps.count > Self.aheadMax { steps.removeFirst() }
     }
 
-    mutating func hear(applied index: LogIndex, takesGroupsAt: MonotonicTime?, from node: NodeID) {
+    mutating func hear(applied index: LogIndex, wanting size: StepSize, from node: NodeID, at now: MonotonicTime) {
         let before = reported(by: node)
         reports.removeAll { $0.node == node }
-        reports.append((node, max(before, index), takesGroupsAt))
+        reports.append((node, max(before, index), size, now))
     }
 
     /// The members that the next step waits for. One that does not answer the leader holds nothing up.
@@ -34,12 +44,16 @@ struct StepPace {
         return followers.filter { $0.isActive && reported(by: $0.id) < steps[0].index }.map(\.id)
     }
 
-    /// Whether every member that answers has just reported that it takes groups. Releases up to 0.5.0 never do.
-    func allTakeGroups(_ followers: [FollowerStatus], at now: MonotonicTime) -> Bool {
-        followers.filter(\.isActive).allSatisfy { follower in
-            guard let time = reports.first(where: { $0.node == follower.id })?.takesGroupsAt else { return false }
-            return now < time.adding(milliseconds: Self.consentMilliseconds)
+    /// The smallest size that the leader or a member that answers wants.
+    func size(own: StepSize, _ followers: [FollowerStatus], at now: MonotonicTime) -> StepSize {
+        var size = own
+        for follower in followers where follower.isActive {
+            let report = reports.first { $0.node == follower.id }
+            if report?.size == .short { return .short }
+            let isFresh = report.map { now < $0.at.adding(milliseconds: Self.consentMilliseconds) } ?? false
+            if size == .group, report?.size != .group || !isFresh { size = .whole }
         }
+        return size
     }
 
     private func reported(by node: NodeID) -> LogIndex { reports.first { $0.node == node }?.index ?? LogIndex(0) }

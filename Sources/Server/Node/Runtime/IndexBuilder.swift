@@ -6,7 +6,7 @@ import Store
 import Synchronization
 
 /// Builds new indexes, clears dropped ones and sweeps deleted fields: the leader proposes the steps, and a query node
-/// slows them while its reads are late. The progress is in the replicated state alone, so any leader goes on.
+/// slows them for the sake of its clients. The progress is in the replicated state alone, so any leader goes on.
 final class IndexBuilder: Sendable {
     private let store: StateStore
     private let replica: Replica
@@ -40,33 +40,36 @@ final class IndexBuilder: Sendable {
         var pace = BuildPace()
         var idleAt: AppliedState?
         while !Task.isCancelled {
-            if hasWork(idleAt: &idleAt) {
+            if let work = nextWork(idleAt: &idleAt) {
                 if let query {
+                    pace.isBuilding = work == .build
                     await slowDown(for: query, &pace)
                     continue
                 }
                 if replica.raftStatus.role == .leader, await proposeRound() { continue }
             }
             // Clients may have come before the next build begins.
-            if pace.isWithoutClients {
+            if query != nil {
                 pace = BuildPace()
-                replica.pauseBetweenSteps(milliseconds: 0)
+                replica.pauseBetweenSteps(milliseconds: pace.pauseMilliseconds, size: pace.size)
             }
             try? await Task.sleep(for: Self.pause)
         }
     }
 
+    private enum Work { case build, removal }
+
     /// - Parameter idleAt: the state of the last poll that found nothing. Only the catalogue and time make work.
-    private func hasWork(idleAt: inout AppliedState?) -> Bool {
+    private func nextWork(idleAt: inout AppliedState?) -> Work? {
         let now: AppliedState = store.applied
         guard !replica.isDamaged, now.policyIndex != idleAt?.policyIndex || now.time.minute != idleAt?.time.minute
-        else { return false }
+        else { return nil }
         let found = try? store.withReadView { view throws(StoreError) in
-            (state: view.state, work: try view.nextIndexWork(isLowOnSpace: false))
+            (state: view.state, catalogue: view.catalogue, work: try view.nextIndexWork(isLowOnSpace: false))
         }
-        guard let found else { return false }
+        guard let found else { return nil }
         if found.work == nil { idleAt = found.state }
-        return found.work != nil
+        return found.work.map { found.catalogue.index($0) == nil ? .removal : .build }
     }
 
     /// Proposes a round of steps. Returns false if there is nothing that may be done now, or a step was not applied.
@@ -74,16 +77,18 @@ final class IndexBuilder: Sendable {
         let status: ReplicaStatus = await withCheckedContinuation { continuation in
             replica.status { continuation.resume(returning: $0) }
         }
-        let work = try? store.withReadView { view throws(StoreError) -> (index: UInt32, stepsMax: Int)? in
+        let work = try? store.withReadView { view throws(StoreError) -> (index: UInt32, stepsMax: Int, level: Level)? in
             guard let index = try view.nextIndexWork(isLowOnSpace: status.isLowOnSpace) else { return nil }
-            return (index, try view.groupSteps(of: index))
+            return (index, try view.groupSteps(of: index), view.catalogue.level)
         }
         guard let work else { return false }
         let step = Command.indexStep(index: work.index).encoded()
+        let recordsMax = work.level.knowsShortSteps ? BuildPace.shortStepRecords : nil
+        let short = Command.indexStep(index: work.index, recordsMax: recordsMax).encoded()
         var steps = 0
         while steps < Self.roundSteps {
             let results = await withCheckedContinuation { continuation in
-                replica.propose(step: step, stepsMax: max(1, work.stepsMax - steps)) {
+                replica.propose(step: step, stepsMax: max(1, work.stepsMax - steps), short: short) {
                     continuation.resume(returning: $0)
                 }
             }
@@ -99,7 +104,7 @@ final class IndexBuilder: Sendable {
     private func slowDown(for query: QueryServer, _ pace: inout BuildPace) async {
         for _ in 0..<Self.roundSamples where !Task.isCancelled {
             await pace.sample(query, loops: loops)
-            replica.pauseBetweenSteps(milliseconds: pace.pauseMilliseconds, isWithoutClients: pace.isWithoutClients)
+            replica.pauseBetweenSteps(milliseconds: pace.pauseMilliseconds, size: pace.size)
         }
     }
 }

@@ -153,9 +153,9 @@ final class Applier {
         case let .level(level, actor): return try raise(to: level, by: actor, at: entry, &transaction)
         case let .mark(mark): return try take(mark, at: entry, &transaction)
         case let .gaps(gaps): return try take(gaps, at: entry, &transaction)
-        case let .indexStep(index):
-            guard catalogue.level.knowsIndexes else { throw .unknownCommand(entry.index) }
-            try step(index: index, at: entry, &transaction)
+        case let .indexStep(index, recordsMax):
+            guard catalogue.level.knowsIndexes, recordsMax == nil || catalogue.level.knowsShortSteps else { throw .unknownCommand(entry.index) }
+            try step(index: index, recordsMax: recordsMax.map(Int.init) ?? Limits.indexStepRecords, at: entry, &transaction)
             if catalogue.level.sweepsDeletedData { try step(sweep: index, at: entry, &transaction) }
             groupSteps += 1
             return .written(entry.index)

@@ -28,7 +28,8 @@ package enum Command: Equatable, Sendable {
     /// where there is nothing to do. The outcome is `written`. From `Level.knowsIndexes` on.
     ///
     /// From `Level.sweepsDeletedData` on the number may be that of a `Sweep`, which no index has.
-    case indexStep(index: UInt32)
+    /// From `Level.knowsShortSteps` on, `recordsMax` can make a build's step shorter than `Limits.indexStepRecords`.
+    case indexStep(index: UInt32, recordsMax: UInt8? = nil)
     /// A verb of a steward or an administrator. The outcome is `catalogueChanged`. From `Level.knowsStewardship` on.
     case act(StewardCommand, actor: PrincipalID)
 
@@ -135,9 +136,10 @@ package enum Command: Equatable, Sendable {
         case let .gaps(gaps):
             out.write(Self.gapsKind)
             for gap in gaps { out.write(raw: gap.encoded()) }
-        case let .indexStep(index):
+        case let .indexStep(index, recordsMax):
             out.write(Self.indexStepKind)
             out.write(index)
+            if let recordsMax { out.write(recordsMax) }
         case let .act(act, actor):
             out.write(Self.actKind)
             out.write(actor.rawValue)
@@ -210,7 +212,8 @@ package enum Command: Equatable, Sendable {
                 command = .catalogueChanges(changes, actor: actor)
             case Self.markKind: command = .mark(try DisclosureMark(from: &reader))
             case Self.gapsKind: command = .gaps(try KnownGap.list(from: &reader))
-            case Self.indexStepKind: command = .indexStep(index: try reader.readUInt32())
+            case Self.indexStepKind:
+                command = try .indexStep(index: reader.readUInt32(), recordsMax: reader.isAtEnd ? nil : reader.readUInt8())
             case Self.actKind:
                 let actor = PrincipalID(try reader.readUInt32())
                 command = .act(try StewardCommand(from: &reader), actor: actor)

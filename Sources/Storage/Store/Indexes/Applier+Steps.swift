@@ -12,14 +12,16 @@ extension Applier {
     private static let declaredRecords = Limits.indexesPerDataset * Limits.indexStepRecords
 
     /// `Command.indexStep`. Does nothing for an index that is built or gone.
-    func step(index: UInt32, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) {
+    func step(index: UInt32, recordsMax: Int, at entry: LogEntry, _ transaction: inout WriteTransaction)
+        throws(StoreError)
+    {
         guard let position = try find(index: index, transaction) else { return }
         switch statuses[position].status.phase {
         case .built: break
         case .dropped: try clear(at: position, &transaction)
         case .building:
             guard let (dataset, definition) = catalogue.index(index) else { throw IndexKey.damage }
-            _ = try build(definition, of: dataset, at: position, recordsMax: Limits.indexStepRecords, &transaction)
+            _ = try build(definition, of: dataset, at: position, recordsMax: recordsMax, &transaction)
             if statuses[position].status.isBuilt { try retireIndexes(at: entry, &transaction) }
         }
     }

@@ -8,7 +8,7 @@ extension Command {
     package static func need(_ bytes: [UInt8], in catalogue: Catalogue, at time: LogTime) -> Need {
         guard var command = try? Command(decoding: bytes) else { return .patient }
         if case let .byToken(_, inner) = command { command = inner }
-        if case let .indexStep(index) = command { return catalogue.index(index) == nil ? .urgent : .patient }
+        if case let .indexStep(index, _) = command { return catalogue.index(index) == nil ? .urgent : .patient }
         return (try? command.addsNothing(to: catalogue, at: time)) == true ? .withdrawal : command.need
     }
 

@@ -63,8 +63,8 @@ package struct CostModel: Sendable {
                 + SpaceCost(splitBytes: migratedBytes, copiedBytes: migratedBytes)
         case let .catalogue(command): return cost(of: [command.change])
         case let .catalogueChanges(changes, _): return cost(of: changes)
-        case .indexStep(Sweep.changes): return cost(ofSweepIn: changes, rowBytesMax: 2 * Limits.recordBytes)
-        case let .indexStep(number):
+        case .indexStep(Sweep.changes, _): return cost(ofSweepIn: changes, rowBytesMax: 2 * Limits.recordBytes)
+        case let .indexStep(number, _):
             if let swept = catalogue.dataset(DatasetID(number)) {
                 return cost(ofSweepIn: records, rowBytesMax: swept.schema.recordBytesMax)
             }

@@ -36,9 +36,9 @@ struct ModelBulk {
     }
 
     /// Makes a step of a build. Returns whether that drops the replaced index.
-    mutating func step(_ number: UInt32) -> Bool {
-        if let index = replaced, index.number == number { replaced = advanced(index) }
-        if let index = listed, index.number == number { listed = advanced(index) }
+    mutating func step(_ number: UInt32, records: Int = Limits.indexStepRecords) -> Bool {
+        if let index = replaced, index.number == number { replaced = advanced(index, by: records) }
+        if let index = listed, index.number == number { listed = advanced(index, by: records) }
         return listed?.isBuilt == true && replaced.take() != nil
     }
 
@@ -69,12 +69,12 @@ struct ModelBulk {
         }
     }
 
-    private func advanced(_ index: Index) -> Index {
+    private func advanced(_ index: Index, by records: Int) -> Index {
         guard !index.isBuilt else { return index }
         var next: Index = index
         let rest: [String] = names.keys.filter { $0 > index.cursor }.sorted()
-        next.cursor = rest.prefix(Limits.indexStepRecords).last ?? index.cursor
-        next.isBuilt = rest.count <= Limits.indexStepRecords
+        next.cursor = rest.prefix(records).last ?? index.cursor
+        next.isBuilt = rest.count <= records
         return next
     }
 

@@ -71,7 +71,9 @@ enum StewardsWorkload {
         case 0...5: decision(model.policy, now: model.applied.time.milliseconds, &dice)
         case 6...7: mark(model.usage, charging: "g0", &dice)
         case 8...9: indexes(&dice)
-        case 10...12: work != nil && dice.permille(400) ? work.map { .indexStep(index: $0) } : bulkWrite(&dice)
+        case 10:
+            work != nil && dice.permille(400) ? work.map { .indexStep(index: $0, recordsMax: 50) } : bulkWrite(&dice)
+        case 11...12: work != nil && dice.permille(400) ? work.map { .indexStep(index: $0) } : bulkWrite(&dice)
         default: nil
         }
     }
