@@ -41,10 +41,14 @@ import Testing
 
     @Test func aWorkbookThatIsOlderThanAColleaguesChangeIsWarnedOf() async throws {
         let workbook = try await clerk.get("/en/datasets/xa/records.xlsx").body
-        #expect(try await !clerk.upload(workbook, to: "xa").text.contains("undo a colleague"))
+        let early = try await clerk.upload(workbook, to: "xa")
+        #expect(!early.text.contains("undo a colleague"))
         // The workbook has its time to the second.
         try await Task.sleep(for: .seconds(2))
         try await clerk.upload(workbook, to: "xa").commit()
+        let again = try await early.press("commit")
+        #expect(again.text.contains("nothing was written") && again.text.contains("undo a colleague"))
+        #expect(try await again.commit().fact("Rejected") == "0")
         #expect(try await clerk.upload(workbook, to: "xa").text.contains("undo a colleague"))
     }
 

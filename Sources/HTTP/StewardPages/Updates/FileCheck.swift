@@ -11,20 +11,8 @@ struct SentFile: Sendable {
     let content: UploadedFile
     let removesOthers: Bool
 
-    /// The second in which it was downloaded, if it is one of Kho's workbooks and still has its sheet on the source.
-    var downloadTime: Int64? {
-        guard let workbook = try? Workbook(content.input()),
-            let sheet = workbook.sheets.firstIndex(where: { $0.name == "Nguồn" }),
-            let rows = try? workbook.rows(of: sheet)
-        else { return nil }
-        var row = FileRow()
-        while (try? rows.next(&row)) == true {
-            if let cell = row.cells.first(where: { $0.kind == .date }) {
-                return TimestampText.parse(row.text(cell) + "Z").map { $0 - LocalDay.zoneMilliseconds }
-            }
-        }
-        return nil
-    }
+    /// The second in which it was downloaded, if it is one of Kho's workbooks.
+    var downloadTime: Int64? { (try? Workbook(content.input()))?.exportTime }
 }
 
 /// What an import would do. The check page shows it, and its button carries out exactly this.
@@ -32,7 +20,7 @@ struct FileCheck: Sendable {
     /// Tells the page of this check from that of an earlier one.
     let id: String = Hex.encode(SystemRandom.bytes(8))
     let dataset: DatasetDescription
-    /// The steward's answers, as `FileQuestion` writes them.
+    /// The steward's answers, as `FileAnswers` writes them.
     let answers: [String]
     let assumptions: [OptionText]
     /// The fields that the file does not name.
@@ -73,6 +61,14 @@ struct FileCheck: Sendable {
             FileCheck(
                 dataset: dataset, answers: answers, assumptions: input.assumptions, kept: input.kept, dryRun: dryRun,
                 mirror: mirror, laterChange: try await change(after: file, in: dataset, as: caller)))
+    }
+
+    /// Whether its page still holds: the fields are the same, and no change has come of which it would have warned.
+    func holds(for file: SentFile, in now: DatasetDescription, as caller: Caller) async throws(Problem) -> Bool {
+        guard dataset.id == now.id, dataset.schema == now.schema else { return false }
+        // One warning is enough: a dataset that is always being written could otherwise never be updated.
+        guard laterChange == nil else { return true }
+        return try await Self.change(after: file, in: now, as: caller) == nil
     }
 
     private static func change(after file: SentFile, in dataset: DatasetDescription, as caller: Caller)

@@ -1,51 +1,14 @@
 import HTTPGateway
-import Imports
 import Localization
 import Reports
 import Tabular
 
-/// Turns the options that a file's refusal names into a question with choices, and the answers back into options.
-///
-/// An answer is a query string, such as `dates=dmy`.
+/// The words for a question about a file, and for its `FileAnswers`.
 struct FileQuestion {
     let words: HTTPGateway.Words
 
-    /// The options that a page offers. The others could clear fields, or need a name to be typed.
-    private static let offered: [String] = [
-        "dates", "decimal", "separator", "lists", "sheet", "ignore", "digits", "encoding", "header",
-    ]
-
-    static func arguments(_ answers: [String]) throws(Problem) -> ImportArguments {
-        var arguments = ImportArguments()
-        let all = answers.flatMap(options)
-        for (index, option) in all.enumerated() {
-            // A later answer to the same question corrects the earlier one.
-            let isSingle = ["separator", "sheet", "encoding", "header"].contains(option.name)
-            if isSingle, all[(index + 1)...].contains(where: { $0.name == option.name }) { continue }
-            guard offered.contains(option.name), (try? arguments.set(option.name, option.value)) != nil else {
-                throw .unreadableForm
-            }
-        }
-        return arguments
-    }
-
-    private static func options(_ answer: String) -> [RequestTarget.Parameter] {
-        (try? RequestTarget("/?" + answer))?.query ?? []
-    }
-
-    /// The answers that the text offers; none unless a page can offer all of its options.
-    ///
-    /// - Parameter sheets: those of the workbook, since a text names only one.
-    static func answers(to text: OptionText?, sheets: () -> [String] = { [] }) -> [String] {
-        var named = text?.options.filter { $0.value != nil } ?? []
-        guard let first = named.first, named.allSatisfy({ offered.contains($0.name) }) else { return [] }
-        if first.name == "sheet" { named = sheets().map { ("sheet", $0) } }
-        let answers = named.map { $0.name + "=" + PercentEncoding.encoded($0.value ?? "") }
-        return first.name == "ignore" ? [answers.joined(separator: "&")] : answers
-    }
-
     func legend(of answer: String) -> String {
-        switch Self.options(answer).first?.name {
+        switch FileAnswers.options(answer).first?.name {
         case "dates": words.say("In this file, is 03/04/2026 in March or in April?")
         case "decimal": words.say("How does this file write numbers?")
         case "sheet": words.say("Which sheet has the records?")
@@ -54,7 +17,7 @@ struct FileQuestion {
     }
 
     func label(of answer: String) -> String {
-        Self.options(answer).map { label($0.name, $0.value) }.joined(separator: "; ")
+        FileAnswers.options(answer).map { label($0.name, $0.value) }.joined(separator: "; ")
     }
 
     private func label(_ name: String, _ text: String) -> String {

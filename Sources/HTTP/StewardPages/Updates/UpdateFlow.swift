@@ -83,9 +83,11 @@ struct UpdateFlow {
         defer { withExtendedLifetime(permit) {} }
         let view = try await visit.caller.freshView(owner.dataset)
         guard data["step"] == "commit" else { return try await check(file, view, data[all: "answer"]) }
-        guard let shown, shown.id == data["check"], shown.dataset.id == view.description.id,
-            shown.dataset.schema == view.description.schema
+        guard let shown, shown.id == data["check"],
+            try await shown.holds(for: file, in: view.description, as: visit.caller)
         else {
+            // After a double click, the change is the import that the first click has begun.
+            guard case .waiting? = waiting.phase(of: id, for: owner) else { return visit.redirect(pages.path(of: id)) }
             let text = visit.say(
                 "This page was out of date, and nothing was written. Check it again before you confirm")
             return try await check(file, view, data[all: "answer"], Fault(input: nil, text: text))
@@ -114,7 +116,7 @@ struct UpdateFlow {
                 return UpdateReport(pages).check(check, of: file, fault)
             case .failure(let refusal):
                 guard refusal.cause == nil else { return pages.form(refusing: Problem(refusal, written: 0)) }
-                let choices = FileQuestion.answers(to: refusal.remedy) {
+                let choices = FileAnswers.offered(by: refusal.remedy) {
                     (try? Workbook(file.content.input()))?.sheets.map(\.name) ?? []
                 }
                 return pages.question(refusal, choices.filter { $0 != answers.last }, after: answers)
@@ -123,8 +125,7 @@ struct UpdateFlow {
     }
 
     private func upload(_ view: DatasetView, _ answers: [String]) throws(Problem) -> FileUpload {
-        FileUpload(
-            view: view, caller: visit.caller.lasting, arguments: try FileQuestion.arguments(answers),
-            context: FileCheck.context)
+        guard let arguments = FileAnswers.arguments(answers) else { throw .unreadableForm }
+        return FileUpload(view: view, caller: visit.caller.lasting, arguments: arguments, context: FileCheck.context)
     }
 }

@@ -95,7 +95,7 @@ struct UpdateReport {
         let question = FileQuestion(words: words)
         var items: [HTML] = check.answers.map { "<p>\(isolated: question.label(of: $0))</p>" }
         for assumption in check.assumptions {
-            let others: [HTML] = FileQuestion.answers(to: assumption).map {
+            let others: [HTML] = FileAnswers.offered(by: assumption).map {
                 "<br><button class=\"secondary\" name=\"answer\" value=\"\($0)\">\(words.say("Instead:")) \(question.label(of: $0))</button>"
             }
             items.append("<p>\(isolated: question.sentence(assumption).capitalisedFirst)\(others)</p>")

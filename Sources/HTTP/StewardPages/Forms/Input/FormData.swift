@@ -51,7 +51,3 @@ struct FormData: Sendable {
         return TextRules.isNFC(text) ? text : TextRules.normalised(text)
     }
 }
-
-extension Problem {
-    static let unreadableForm: Problem = Problem(.invalidRequest).saying("The form cannot be read. Open it again.")
-}
