@@ -48,8 +48,9 @@ struct Footnotes {
         return true
     }
 
-    /// Whether the text begins as `(*)`, `* Sơ bộ`, `(1) Sơ bộ` and `Nguồn số liệu:` do.
+    /// Whether the text begins as `(*)`, `* Sơ bộ`, `(1) Sơ bộ`, `Nguồn số liệu:` and a fence of Markdown do.
     static func isMarked(_ text: UnsafeRawBufferPointer) -> Bool {
+        if text.starts(with: "```".utf8) { return true }
         if text.starts(with: "(*".utf8) || text.first == UInt8(ascii: "*") && text.contains(0x20) { return true }
         if text.first == UInt8(ascii: "(") || text.first == UInt8(ascii: "[") {
             return text.contains(0x20) && text.prefix(4).contains { ")]".utf8.contains($0) }
