@@ -202,6 +202,24 @@ import Testing
         UntranslatedSentences(in: user.home.path).check()
     }
 
+    @Test func aStartWaitsForOneThatIsStopping() async throws {
+        let user = try StartedFolder()
+        let first = try user.launch()
+        try await user.wait(for: "press Ctrl-C")
+        let query = try #require(
+            user.children.first { (try? Files.text("/proc/\($0)/cmdline"))?.contains("q1.toml") == true })
+        kill(query, SIGSTOP)
+        first.signal(SIGINT)
+        try await until("kho-http has stopped") {
+            (try? Files.text(user.path + "/http.log"))?.contains("stopped") == true
+        }
+        let second = try user.launch("--background")
+        try await user.wait(for: "waiting for Kho to stop")
+        kill(query, SIGCONT)
+        #expect(first.wait(atMostMilliseconds: 90_000) == 0)
+        #expect(second.wait(atMostMilliseconds: 90_000) == 0, "\(user.said)")
+    }
+
     @Test func anInterruptedStartInTheBackgroundFails() async throws {
         let user = try StartedFolder()
         let start = try user.launch("--background")

@@ -8,7 +8,8 @@ import NodeFiles
 /// stale after a crash or a reboot.
 ///
 /// `start.lock` has a POSIX lock, which tells `kho stop` the owner's process. `processes.lock` has a `flock` that the
-/// children inherit, so that the next start can wait until those of a killed one are gone.
+/// children inherit, so that the next start can wait until those of a killed one are gone. An owner that is stopping
+/// releases the first byte of its lock, and the next start waits for the rest.
 struct StartLock {
     static let names = [owner, children]
     private static let owner = "start.lock", children = ServiceAdvice.processesLock
@@ -17,9 +18,15 @@ struct StartLock {
 
     /// The descriptor that the children keep open.
     let inherited: Int32
+    private let descriptor: Int32
 
     init(_ folder: StartFolder) throws(CommandError) {
-        let descriptor = try Self.open(folder.file(Self.owner))
+        descriptor = try Self.open(folder.file(Self.owner))
+        if Self.isStopping(descriptor) {
+            StandardStreams.note("waiting for Kho to stop in \(folder.path)")
+            let end = ContinuousClock.now + Supervisor.stopLimit * 5
+            while Self.isStopping(descriptor), StopRequests.count == 0, .now < end { usleep(20_000) }
+        }
         var lock = Self.wholeFile
         guard fcntl(descriptor, F_SETLK, &lock) == 0 else {
             guard errno == EAGAIN || errno == EACCES else {
@@ -32,6 +39,17 @@ struct StartLock {
         inherited = try Self.open(folder.file(Self.children))
         let end = ContinuousClock.now + .seconds(Self.childrenSecondsMax)
         while !FileLock.lockUnlessTaken(inherited), .now < end { usleep(5_000) }
+    }
+
+    /// Tells the next start that the folder will soon be free.
+    func announceStop() {
+        var first = flock(l_type: Int16(F_UNLCK), l_whence: Int16(SEEK_SET), l_start: 0, l_len: 1, l_pid: 0)
+        _ = fcntl(descriptor, F_SETLK, &first)
+    }
+
+    private static func isStopping(_ descriptor: Int32) -> Bool {
+        var lock = wholeFile
+        return fcntl(descriptor, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK && lock.l_start > 0
     }
 
     /// The process that owns the folder: nil if there is none, 0 if this one cannot see it. Not for the owner, since

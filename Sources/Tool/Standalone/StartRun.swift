@@ -37,6 +37,7 @@ final class StartRun {
     /// Returns after a requested stop. No process runs afterwards.
     func run(with trial: StewardTrial?) async throws {
         defer {
+            lock.announceStop()
             keeper?.stop()
             supervisor.stop()
         }
