@@ -135,7 +135,7 @@ package struct CertificateAuthority {
 
     private static func bytes(_ family: Int32, _ count: Int, _ host: String) -> [UInt8]? {
         var address = [UInt8](repeating: 0, count: count)
-        return inet_pton(family, host, &address) == 1 ? address : nil
+        return !host.utf8.contains(0) && inet_pton(family, host, &address) == 1 ? address : nil
     }
 
     /// X.520 gives a common name 64 characters; who is meant stands in the URI anyway.

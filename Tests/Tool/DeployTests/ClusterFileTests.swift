@@ -55,6 +55,14 @@ import Testing
         #expect(Array(changed.utf8) == Array(saved.replacing(#"= "main""#, with: #"= "second""#).utf8))
     }
 
+    @Test(arguments: ["0.0.0.0", "::", #"::1\u0000x y"#]) func aHostThatNamesNoMachineIsRefused(_ host: String) {
+        #expect(throws: CommandError.self) { try file(Self.text.replacing("10.1.0.12", with: host)) }
+    }
+
+    @Test(arguments: ["a b", "url "]) func aSettingThatNeedsQuotationMarksIsRefused(_ key: String) {
+        #expect(throws: CommandError.self) { try file(Self.text + "[http_settings]\n\"\(key)\" = 1\n") }
+    }
+
     @Test func inlineTablesAreRead() throws {
         let nodes = #"storage = {n1 = "10.1.0.11", n2 = "10.1.0.12", n3 = "10.1.0.13"}"#
         let text = Self.text.replacing(/(storage\.n[123] .*\n)+/, with: nodes + "\n")

@@ -1,5 +1,4 @@
 import Authority
-import ClusterAdmin
 import Configuration
 import Console
 import Core
@@ -113,7 +112,9 @@ struct ClusterFile {
             guard CertificateName.isPart(name), !name.hasPrefix("-"), !reserved.contains(name) else {
                 throw file.mistake(key, "\"\(name)\" cannot name a node: use lower-case letters and digits, as in n1")
             }
-            guard (try? CertificateAuthority.generalName(host)) != nil else {
+            // The address of zeros names no machine.
+            guard (try? CertificateAuthority.generalName(host)) != nil, !host.utf8.allSatisfy("0.:".utf8.contains)
+            else {
                 throw file.mistake(key, "\"\(host)\" must be an IP address or a DNS name, without a port")
             }
             if let other = nodes.first(where: { $0.name == name || $0.host == host }) {

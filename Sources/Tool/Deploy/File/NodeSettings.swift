@@ -33,6 +33,10 @@ struct NodeSettings {
         func entries(of table: String, besides own: [String]) throws -> [(line: Line, number: Int)] {
             try file.entries.filter { $0.key.hasPrefix(table + ".") }.map { entry in
                 let key = String(entry.key.dropFirst(table.count + 1))
+                // It is written without quotation marks.
+                guard (try? TOMLFile(parsing: key + " = 0", name: ""))?.entries.map(\.key) == [key] else {
+                    throw file.mistake(entry.key, "\"\(key)\" is not the name of a setting")
+                }
                 if Self.has(own, key) { throw file.mistake(entry.key, "\(key) is set by kho deploy") }
                 return ((key, entry.value), entry.line)
             }
