@@ -30,6 +30,8 @@ moment=$(applied_index)
 expect as owner put ho-kinh-doanh 2400008888 name="A mistake" commune=viet-yen
 shown as owner dataset undo ho-kinh-doanh --since $((moment + 1)) --change-at-most 1
 ! as owner get ho-kinh-doanh 2400008888 >"$scratch/last" 2>&1 || failed "the write is not undone"
+shown kho archive list
+shown kho archive logs --to "$scratch/archived-logs"
 
 say "a moment that the archive lacks leaves the cluster as it was"
 expect as owner put ho-kinh-doanh 2400007777 name="Another mistake" commune=viet-yen

@@ -18,17 +18,15 @@ package struct DeployedArchive {
         """
 
     /// Nil if the working directory has no `cluster.toml`.
-    package static func find() async throws -> DeployedArchive? {
+    package static func find() throws -> DeployedArchive? {
         guard FileAccess.exists(Deployment.usualPath) else { return nil }
-        var archive: DeployedArchive?
-        try await Session.telling {
+        do {
             let file = try ClusterFile.load(Deployment.usualPath)
             var secrets = Secrets(of: file)
             try secrets.readCredentials()
             let folder = file.store.isBucket ? try mount(file.store, secrets.credentials) : file.store.target
-            archive = DeployedArchive(folder: folder, key: secrets.backupKeyPath)
-        }
-        return archive
+            return DeployedArchive(folder: folder, key: secrets.backupKeyPath)
+        } catch { throw Session.told(error) }
     }
 
     private static func mount(_ store: Store, _ credentials: Store.Credentials?) throws -> String {

@@ -209,10 +209,13 @@ final class Session {
 
     /// Runs a command's body, and gives the errors of files the form of all others.
     static func telling(_ body: () async throws -> Void) async throws {
-        do { try await body() } catch let error as FileError { throw CommandError.file(error) } catch let error
-            as ConfigurationError
-        {
-            throw CommandError.configuration(.relayed(error.message)).at(error.place)
-        }
+        do { try await body() } catch { throw told(error) }
+    }
+
+    /// The error of a file in the form of all others.
+    static func told(_ error: any Error) -> any Error {
+        if let error = error as? FileError { return CommandError.file(error) }
+        guard let error = error as? ConfigurationError else { return error }
+        return CommandError.configuration(.relayed(error.message)).at(error.place)
     }
 }

@@ -39,7 +39,7 @@ extension ArchiveCommand {
             }
             var home: NodeConfiguration?
             if let putBack { home = try NodeConfiguration.loadForCommand(putBack) }
-            let place = try ArchivePlace(
+            let place = try ArchivePlace.find(
                 folder: directory ?? home?.archive?.folder, key: archive.key.path ?? home?.backupKey
             ) { () throws(CommandError) in try Settings.current(Reach(), contextName: archive.context.context) }
             var logs: LogExtraction = try .init(

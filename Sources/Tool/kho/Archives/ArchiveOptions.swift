@@ -3,6 +3,7 @@ import Backup
 import ClusterAdmin
 import Console
 import Core
+import Deploy
 import Recovery
 import Replay
 import Standalone
@@ -13,9 +14,9 @@ struct ArchiveOptions: ParsableArguments {
     @OptionGroup var choice: ClusterChoice
     @OptionGroup var context: ContextOptions
 
-    /// The folder and the key; by default those of the context's `kho start`.
-    func place(_ folder: String?) throws(CommandError) -> ArchivePlace {
-        try ArchivePlace(folder: folder, key: key.path) { () throws(CommandError) in
+    /// The folder and the key; see `ArchivePlace.find`.
+    func place(_ folder: String?) throws -> ArchivePlace {
+        try ArchivePlace.find(folder: folder, key: key.path) { () throws(CommandError) in
             try Settings.current(Reach(), contextName: context.context)
         }
     }
@@ -23,7 +24,7 @@ struct ArchiveOptions: ParsableArguments {
     /// Lists the archive, and warns of the faulty files that this finds.
     ///
     /// - Parameter moment: the earliest that the command needs, for which the off-site store may have a backup.
-    func open(_ folder: String?, reaching moment: Moment = .end) throws(CommandError) -> ArchiveInventory {
+    func open(_ folder: String?, reaching moment: Moment = .end) throws -> ArchiveInventory {
         let place: ArchivePlace = try place(folder)
         return try Self.inventory(of: place.folder, key: place.key, reaching: moment)
     }
@@ -51,6 +52,17 @@ struct ArchiveOptions: ParsableArguments {
         }
         ArchiveFault.warn(of: inventory.faults)
         return OffSiteStore.extend(inventory, to: moment)
+    }
+}
+
+extension ArchivePlace {
+    /// Without a folder: the archive of the context's `kho start`, or else that of the working directory's `cluster.toml`.
+    static func find(folder: String?, key: String?, settings: () throws(CommandError) -> Settings) throws
+        -> ArchivePlace
+    {
+        let isNamed = try folder != nil || StartFolder.current(settings()) != nil
+        let deployed = isNamed ? nil : try DeployedArchive.find()
+        return try ArchivePlace(folder: folder ?? deployed?.folder, key: key ?? deployed?.key, settings: settings)
     }
 }
 

@@ -2,7 +2,6 @@ import ArgumentParser
 import ClusterAdmin
 import Console
 import Core
-import Deploy
 import KhoClient
 import Localization
 import Recovery
@@ -65,10 +64,7 @@ struct DatasetUndo: AsyncParsableCommand {
             endpoints: ReachOptions.split(endpoints), certificate: identity.cert, key: identity.certKey,
             ca: identity.ca)
         let access: ClusterAccess = .init(reach: reach, contextName: context.context, timeout: timeout)
-        let isNamed: Bool = try archive != nil || StartFolder.current(access.settings()) != nil
-        let deployed: DeployedArchive? = isNamed ? nil : try await DeployedArchive.find()
-        let place: ArchivePlace = try ArchivePlace(
-            folder: archive ?? deployed?.folder, key: key.path ?? deployed?.key, settings: access.settings)
+        let place = try ArchivePlace.find(folder: archive, key: key.path, settings: access.settings)
         try ProtectedFiles.check(rejects, inputs: [place.key], settings: access.settings())
         let inventory = try ArchiveOptions.inventory(of: place.folder, key: place.key, reaching: period?.since ?? .end)
         let scratch: ArchiveScratch = try space.make(for: inventory.clusters)
