@@ -360,10 +360,11 @@ let testTargets: [Target] = [
     tests(
         "Tests/Fuzz", named: "FuzzTests",
         uses: [
+            "Deploy", "NodeFiles", "Imports",
             "StewardPages", "HTTPGateway", "Inference", "Tabular", "Stewardship", "Gate", "Reads", "Peers", "Admission",
             "Replica", "Raft", "Archive", "Backup", "Disclosures", "SegmentLog", "Store", "LMDB", "AdminWire", "Wire",
             "Tokens", "Access", "Catalogue", "Records", "Configuration", "Cryptography", "JSON", "Core", "Checks",
-        ], exclude: ["README.md", "run", "Driver", "Cases"]),
+        ], exclude: ["README.md", "run", "Driver", "StandIns", "Cases"]),
 
     // Tool.
     tests(

@@ -124,7 +124,7 @@ let someRules: Document = [
 
 private let stewardshipChanges = [
     CatalogueChange(kind: .agency, document: ["code": "b"]),
-    CatalogueChange(kind: .principal, document: ["code": "steward", "agency": "a", "steward": true]),
+    CatalogueChange(kind: .principal, document: ["code": "steward", "agency": "a", "steward": true, "clerk": true]),
     CatalogueChange(kind: .principal, document: ["code": "steward", "agency": "b", "steward": true]),
     CatalogueChange(kind: .dataset, document: ["code": "d", "listed": true, "about": ["source": "s"]]),
     CatalogueChange(kind: .rules, document: someRules),
@@ -137,6 +137,7 @@ private let someActs: [StewardCommand] = {
         StewardCommand(
             verb: .propose,
             document: ["dataset": "d", "consumerAgency": "b", "actions": ["get"], "fields": "*", "where": "rate > 1", "purpose": "p"]),
+        StewardCommand(verb: .extend, document: ["code": "g", "until": "2027-06-30", "reference": "11/QĐ"]),
         StewardCommand(verb: .approve, document: ["code": "g", "fields": ["name"], "where": "size < 2", "until": "2026-06-30", "recordsADay": 9]),
         StewardCommand(verb: .pauseAgreement, document: .object(pause + [.init("code", "g"), .init("reference", "12/QĐ")])),
         StewardCommand(verb: .suspend, document: ["code": "g", "reason": "r"]), StewardCommand(verb: .revoke, document: ["code": "g", "reason": "r"], endUser: "u"),

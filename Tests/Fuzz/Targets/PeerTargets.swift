@@ -36,7 +36,7 @@ let peerTargets = [
         seeds: {
             [
                 Command.openSession(PrincipalID(3)).encoded(),
-                Command.mark(mark).encoded(),
+                Command.mark(mark).encoded(), Command.indexStep(index: 7, recordsMax: 9).encoded(),
                 Command.act(StewardCommand(verb: .suspend, document: ["code": "g"], endUser: "u"), actor: PrincipalID(3)).encoded(),
                 [1, 7] + [UInt8](repeating: 1, count: 24) + [2, 0, 0, 0, 3],
                 [1, 1, 0, 1, 97, 0, 2, 1, 2, 0, 1, 98, 0, 1, 99],

@@ -61,6 +61,8 @@ private func readAsReply(_ body: Document) throws {
     try stable(Annex.self)
     try stable(SharingStatistics.self)
     try stable(Publication.self)
+    try stable(UndoNotice.self)
+    _ = ApprovalPreview(body)
 }
 
 /// Of each kind of caller that is not refused, the administrator first.
