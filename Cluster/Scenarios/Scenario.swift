@@ -50,7 +50,7 @@ package struct Scenario: Equatable, Sendable {
     /// A year of a province, whose acts and faults are in `YearCalendar`.
     package struct Year: Equatable, Sendable {
         package var citizens: Int
-        /// It begins with the programs of release 0.4.0. Otherwise this build begins it at that release's level.
+        /// It begins with the programs of release 0.5.0. Otherwise this build begins it at level 3.
         package var needsRelease: Bool
     }
 

@@ -34,9 +34,9 @@ import Records
 
     private var months: KeyValuePairs<String, @Director () async throws -> Void> {
         [
-            "January": addStandby, "February": requestAndApprove, "March": upgradePrograms, "April": beginArchive,
+            "January": addStandby, "February": requestAndApprove, "March": beginArchive, "April": upgradePrograms,
             "May": raiseLevel, "June": importTheRest, "July": buildIndexes, "August": importWronglyAndErase,
-            "September": undo, "October": pauseAndRewrite, "November": failOver, "December": drill,
+            "September": undoAndRefresh, "October": pauseAndRewrite, "November": failOver, "December": endTheYear,
         ]
     }
 
@@ -58,14 +58,13 @@ import Records
         }
     }
 
-    /// Release 0.4.0, which runs until March, stops on a full disk and leads by its own clock.
     private func randomFault() -> YearFault {
         let node: YearFault.Victim = .node(site.trouble.random.pick(stage.members))
         let kills: [YearFault] = [.kill(.leader), .kill(node), .kill(.all)]
         // Two wrong clocks in a row must not agree, since nodes remember a reading for some seconds.
         let minutes: Int = 27 * 60 + site.trouble.tally.plannedCount
         let others: [YearFault] = [.fullDisk(node), .fullLogDisk, .clock(node, minutes: minutes)]
-        return site.trouble.random.pick(ended < 2 ? kills : kills + others)
+        return site.trouble.random.pick(kills + others)
     }
 
     // MARK: The acts
@@ -86,7 +85,8 @@ import Records
         let grant: Grant = .init(taxAgreement, fields: ["note", "name", "address"]) { commune, _ in commune == copied }
         try await faults.strike(.kill(.query)) { [self] in
             try await writer.expect(grants: ["tax": grant]) {
-                let approval: String = "agreement approve \(taxAgreement) --fields note,name,address --where"
+                let approval: String =
+                    "agreement approve \(taxAgreement) --fields note,name,address --until \(site.day(2)) --where"
                 return try await site.kho(approval, "commune = '\(copied)'", as: "office")
             }
         }
@@ -96,13 +96,13 @@ import Records
     private func upgradePrograms() async throws {
         try site.installThisBuild()
         try await site.restart(["n1", "n5"])
+        try await importNightly(moving: 0)
         try await load.waitForEveryClient()
         try await faults.strike(.kill(.leader), during: load.waitForEveryClient)
         try await site.restart(["n2", "n3", "n4", "n6"])
-        load.addNewFilters()
     }
 
-    /// The archive begins at level 3, so its replay crosses the change of level.
+    /// The old release begins the archive, so its replay crosses the changes of programs and level.
     private func beginArchive() async throws {
         try Files.makeFolder(site.archive)
         let names: [String] = [YearSite.archiver, YearSite.standby] + stage.queryNames
@@ -117,9 +117,9 @@ import Records
         firstBackup = try await site.backUp(YearSite.archiver)
     }
 
-    /// The index on `fold(name)` is rebuilt while it answers.
+    /// After level 3, the index on `fold(name)` is rebuilt while it answers.
     private func raiseLevel() async throws {
-        try await waitForLevel(3)
+        try await waitForLevel(site.firstLevel)
         try await faults.strike(.clock(.leader), .kill(.follower)) { [self] in
             try await site.kho("cluster upgrade --yes", repeating: [1, 2])
         }
@@ -205,6 +205,28 @@ import Records
         }
     }
 
+    private func undoAndRefresh() async throws {
+        try await undo()
+        try await faults.strike(.kill(.query)) { [self] in
+            let report = try await importNightly(moving: 10)
+            let (written, unchanged) = (try report.number("written"), try report.number("unchanged"))
+            check(
+                "the nightly file skipped \(unchanged) of \(written) rows", unchanged > 0 ? [] : ["this proves nothing"]
+            )
+        }
+        try await load.reader.takeCensus()
+    }
+
+    /// Imports the citizens that only commands write, as they are now. So many of them move to the next commune.
+    @discardableResult private func importNightly(moving count: Int) async throws -> Document {
+        let all = writer.history.records.filter { CitizenWriter.leavesAlone($0.key) }.compactMapValues(\.last)
+        var moved: [Int: YearHistory.Values] = [:]
+        for number in all.keys.sorted().shuffled(using: &site.trouble.random).prefix(count) {
+            moved[number] = all[number]?.merging(["commune": Citizens.commune(of: number, hasMoved: true)]) { $1 }
+        }
+        return try await writer.expect(records: moved) { try await site.importRecords(all.merging(moved) { $1 }) }
+    }
+
     /// The period has updates of another principal too. The exit status is 2, since the correction stays.
     private func undo() async throws {
         var records: [Int: YearHistory.Values?] = spoiled.filter { ![Self.corrected, Self.erased].contains($0.key) }
@@ -264,10 +286,33 @@ import Records
         try await site.backUp(YearSite.standby)
         try await load.waitForEveryClient()
         try await writer.expect(grants: ["tax": grant]) { try await site.kho("agreement approve", taxAgreement) }
+        check("the old site returned, was fenced and served nobody", try await second.meetOldSite())
+        try await load.waitForEveryClient()
         try await second.addVoters()
     }
 
-    /// Replays the lost site's archive from April on, and extracts the citizens of that month.
+    /// The tax office's agreement ends while all machines are off. The owner's steward extends it.
+    private func endTheYear() async throws {
+        let grant = writer.history.grants["tax"]?.last
+        var first = 0
+        try await writer.expect(grants: ["tax": nil]) {
+            try await faults.switchOff(days: 4) { first = writer.history.readings.count }
+            return .null
+        }
+        try await load.waitForEveryClient()
+        let served = writer.history.readings[first...].count { $0.caller.agency == "tax" && !$0.isDenied }
+        check(
+            "an agreement that ended during the outage served nobody afterwards",
+            served == 0 ? [] : ["it gave \(served) answers"])
+        try await faults.strike(.kill(.leader)) { [self] in
+            try await writer.expect(grants: ["tax": grant]) {
+                try await site.kho("agreement extend \(taxAgreement) --until \(site.day(365))", as: "office")
+            }
+        }
+        try await drill()
+    }
+
+    /// Replays the lost site's archive from March on, and extracts the citizens of that month.
     private func drill() async throws {
         let cluster: String = "--cluster-id \(try firstBackup.required("clusterID")) --backup-key"
         try await faults.strike(.kill(.leader)) { [self] in
@@ -282,14 +327,14 @@ import Records
                 isWhole ? [] : ["it has compared too little: \(JSONWriter.compact(report))"])
         }
 
-        let (path, index): (String, UInt64) = (stage.folder + "/april.csv", try firstBackup.number("appliedIndex"))
+        let (path, index): (String, UInt64) = (stage.folder + "/march.csv", try firstBackup.number("appliedIndex"))
         try await site.kho(
             "node extract --dataset \(Citizens.code) --at \(index) " + cluster, site.key, site.archive, "--to", path)
-        var april = writer.history.records.compactMapValues { $0.possible(at: index...index, nil)[0] }
-        april[Self.erased] = nil
-        let lines = [try Files.text(path), Citizens.csv(april)].map { Set($0.split(whereSeparator: \.isNewline)) }
+        var march = writer.history.records.compactMapValues { $0.possible(at: index...index, nil)[0] }
+        march[Self.erased] = nil
+        let lines = [try Files.text(path), Citizens.csv(march)].map { Set($0.split(whereSeparator: \.isNewline)) }
         check(
-            "the archive gives back \(april.count) citizens as they were in April, and not the erased one",
+            "the archive gives back \(march.count) citizens as they were in March, and not the erased one",
             lines[0].symmetricDifference(lines[1]).sorted().map(String.init))
         try await load.reader.takeCensus()
     }

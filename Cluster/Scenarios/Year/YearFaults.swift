@@ -87,6 +87,19 @@ enum YearFault: Sendable {
         }
     }
 
+    /// Kills all members, and starts them again when their clocks are so many days further.
+    ///
+    /// - Parameter meanwhile: runs once the last answers have arrived.
+    func switchOff(days: Int, meanwhile: () -> Void) async throws {
+        trouble.kill(stage.members)
+        trouble.note("all machines are off for \(days) days")
+        try site.skip(days: days)
+        try await Task.sleep(for: .seconds(3))
+        meanwhile()
+        for name in stage.members { try trouble.restart(name) }
+        try await site.wait(for: "the log time to catch up", on: stage.members) { $0.logTime > site.now - 60_000 }
+    }
+
     private func names(of victim: YearFault.Victim) async throws -> [String] {
         var leader: [String] = []
         try await site.wait(for: "a leader") {
@@ -119,7 +132,7 @@ enum YearFault: Sendable {
 
     /// Waits until the node shows that time. The log time must not follow one clock.
     private func setClock(of name: String, minutes: Int) async throws {
-        try stage.clocks[name]?.set(milliseconds: minutes * 60_000)
+        try stage.clocks[name]?.set(milliseconds: site.skippedMilliseconds + minutes * 60_000)
         try await site.wait(for: "the clock of \(name) to move") {
             let client: AdminClient = try .init(endpoints: [site.node(name).adminAddress], tls: stage.tls("admin"))
             defer { client.close() }
@@ -128,9 +141,9 @@ enum YearFault: Sendable {
             else {
                 return false
             }
-            guard replica.logTime < WallClock.now() + 60_000 else { throw ScenarioFailure("the log time is ahead") }
+            guard replica.logTime < site.now + 60_000 else { throw ScenarioFailure("the log time is ahead") }
             try await Task.sleep(for: .milliseconds(100))
-            let wanted: Int64 = WallClock.now() + Int64(minutes * 60_000)
+            let wanted: Int64 = site.now + Int64(minutes * 60_000)
             return abs(time - wanted) < 60_000
         }
     }

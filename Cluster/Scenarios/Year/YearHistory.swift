@@ -76,7 +76,6 @@ package struct Caller: Sendable {
 package struct Reading: Sendable {
     package enum Kind: String, CaseIterable, Sendable {
         case byNumber = "by number", byKey = "by key", byName = "by name", overHTTP = "over HTTP"
-        /// The filters and orders that release 0.4.0 lacks.
         case byWords = "by words", byBirth = "by a range of dates", byKeyRange = "by a range of keys"
         case limited = "under a daily limit", changes = "of changes", copy = "of a whole copy"
         /// The owner's scan of all records.

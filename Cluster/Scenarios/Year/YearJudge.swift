@@ -7,7 +7,7 @@ import Records
 extension Run {
     func runYear(_ year: Scenario.Year) async throws -> Verdict {
         guard release != nil || !year.needsRelease else {
-            throw ScenarioFailure("it needs --release with a folder that has kho and khod of release 0.4.0 (7d58b86)")
+            throw ScenarioFailure("it needs --release with a folder that has kho and khod of release 0.5.0 (885c3984)")
         }
         let (site, began): (YearSite, Int64) = (try YearSite(self), WallClock.now())
         defer { site.stage.tearDown() }
@@ -26,7 +26,7 @@ extension Run {
         }
         // A line's time may be a minute off.
         checks +=
-            try await judge.readings(from: began - 60_000, until: WallClock.now() + 60_000) + calendar.checks
+            try await judge.readings(from: began - 60_000, until: site.now + 60_000) + calendar.checks
             + judge.processes()
         let cues: [Bool] = calendar.faults.cues
         checks += [
@@ -117,7 +117,9 @@ extension Run {
 
     /// The times enclose the run, in milliseconds since 1970.
     func readings(from start: Int64, until end: Int64) async throws -> [Verdict.Check] {
-        let days: Int = Int(LocalDay(at: end).rawValue - LocalDay(at: start).rawValue) + 1
+        let days: Int =
+            Int(LocalDay(at: end).rawValue - LocalDay(at: start).rawValue) + 1
+            - max(0, site.skippedMilliseconds / 86_400_000 - 1)
         let history: YearHistory = load.writer.history, check: YearCheck = .init(history, logs: try await logs())
         let answers: [Reading] = history.readings.filter { $0.kind != .copy }
         let counts: [String] = [

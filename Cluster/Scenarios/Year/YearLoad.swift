@@ -10,7 +10,7 @@ import KhoClient
     private let site: YearSite
     private var tasks: [Task<Void, Never>] = []
     /// The kinds of readings that every month must have.
-    private var kinds: [Reading.Kind] = [.byNumber, .byKey, .byName, .overHTTP]
+    private let kinds: [Reading.Kind] = [.byNumber, .byKey, .byName, .overHTTP, .byWords, .byBirth, .byKeyRange]
 
     /// Imports half of the citizens, and starts the clients.
     init(_ run: Run, _ site: YearSite, citizens count: Int) async throws {
@@ -41,19 +41,13 @@ import KhoClient
                 await client.run()
             }
         }
-        keepUp(pause: 500) { [self] in try await reader.read(.overHTTP) }
+        for kind in kinds where !Citizens.mix.contains(kind) {
+            keepUp(pause: 500) { [self] in try await reader.read(kind) }
+        }
         keepUp { [self] in try await reader.read(.limited) }
         for caller in [Caller.commune(Citizens.communes[Citizens.copiedCommune]), .tax] {
             var copy: CitizenReader.Copy = .init(caller: caller)
             keepUp { [self] in try await reader.follow(&copy) }
-        }
-    }
-
-    /// Adds the requests that release 0.4.0 refuses.
-    func addNewFilters() {
-        for kind in [Reading.Kind.byWords, .byBirth, .byKeyRange] {
-            kinds.append(kind)
-            keepUp(pause: 500) { [self] in try await reader.read(kind) }
         }
     }
 

@@ -4,6 +4,7 @@ import Core
 import Harness
 import JSON
 import KhoClient
+import Records
 
 /// The machines of a year, with their installed programs, and the commands that people type there.
 ///
@@ -19,6 +20,10 @@ import KhoClient
 
     /// The runs of commands that had to be repeated.
     private(set) var repeated: Int = 0
+    /// What an outage has added to all clocks.
+    private(set) var skippedMilliseconds: Int = 0
+    /// That of release 0.5.0; one less without it, so that the short form crosses two changes of level.
+    let firstLevel: Int64
     let stage: Stage
     let trouble: Trouble
     let catalogue: ProvinceCatalogue = .init()
@@ -27,6 +32,16 @@ import KhoClient
     /// All nodes share this folder, which stands for the far store.
     var archive: String { stage.folder + "/archive" }
     var key: String { stage.folder + "/backup.key" }
+    /// The time of the machines, in milliseconds since 1970.
+    var now: Int64 { WallClock.now() + Int64(skippedMilliseconds) }
+
+    /// The day that is so many from now.
+    func day(_ days: Int64) -> String { String(TimestampText.write(now + days * 86_400_000).prefix(10)) }
+
+    func skip(days: Int) throws {
+        skippedMilliseconds += days * 86_400_000
+        for clock in stage.clocks.values { try clock.set(milliseconds: skippedMilliseconds) }
+    }
 
     /// Installs the old release; starts nothing.
     init(_ run: Run) throws {
@@ -36,9 +51,10 @@ import KhoClient
         for name in ["kho-http", "kho-check"] { try Self.install(name, from: build, in: installed) }
         try Self.install("kho", from: run.release ?? build, in: installed)
         if let release = run.release {
-            // The timers of release 0.4.0 do not work under libfaketime.
-            try Self.install("khod", from: release, in: installed) { "env -u LD_PRELOAD \($0)" }
+            firstLevel = 4
+            try Self.install("khod", from: release, in: installed)
         } else {
+            firstLevel = 3
             try Self.install("khod", from: build, in: installed) { "\($0) --known-level 3" }
         }
         // These kinds give the stage clocks, a spare storage node and a spare query node.
@@ -95,6 +111,8 @@ import KhoClient
         var environment: [String: String] = stage.cluster.environment(as: identity)
         environment["KHO_ADMIN_ENDPOINTS"] = try stage.members.map { try node($0).adminAddress }.joined(separator: ",")
         environment["TMPDIR"] = stage.folder
+        // n3 is no member after the failover, so no fault moves its clock.
+        if skippedMilliseconds > 0 { environment.merge(stage.clocks["n3"]?.environment ?? [:]) { $1 } }
         let end: ContinuousClock.Instant = .now + .seconds(Self.patienceSeconds)
         var repeats: Int = 0
         while true {
