@@ -78,7 +78,7 @@ let catalogueTargets = [
                 if actor.role == .consumer, !actor.steward { throw FuzzFinding(what: "a system acts that is no steward") }
             }
         },
-        seeds: { someActs.map { act in written { act.encode(into: &$0) } } }),
+        seeds: { (someActs + [someExtension]).map { act in written { act.encode(into: &$0) } } }),
     FuzzTarget(
         name: "document", run: { try expectStable("Document", $0, decode: { try Document(decoding: $0) }, encode: { $0.encoded() }) },
         seeds: {
@@ -110,6 +110,8 @@ private let newestLevel = Result { try stewardedCatalogue() }
 private func stampedObjects() throws -> [[UInt8]] {
     var catalogue = try newestLevel.get()
     var objects = catalogue.principals.map { $0.encoded() } + [catalogue.rules?.encoded() ?? []]
+    var extended = catalogue
+    objects += try extended.perform(someExtension, by: PrincipalID(2), at: LogIndex(9), time: .zero).results.compactMap { $0.stored?.1 }
     for act in someActs {
         let done = try catalogue.perform(act, by: PrincipalID(2), at: LogIndex(9), time: .zero)
         objects += done.results.compactMap { $0.stored?.1 }
@@ -130,6 +132,8 @@ private let stewardshipChanges = [
     CatalogueChange(kind: .rules, document: someRules),
 ]
 
+private let someExtension = StewardCommand(verb: .extend, document: ["code": "g", "until": "2027-06-30", "reference": "11/QĐ"])
+
 /// An administrator can carry them out in this order.
 private let someActs: [StewardCommand] = {
     let pause: [Document.Member] = [.init("from", "2026-02-01"), .init("until", "2026-02-03"), .init("reason", "r")]
@@ -137,7 +141,6 @@ private let someActs: [StewardCommand] = {
         StewardCommand(
             verb: .propose,
             document: ["dataset": "d", "consumerAgency": "b", "actions": ["get"], "fields": "*", "where": "rate > 1", "purpose": "p"]),
-        StewardCommand(verb: .extend, document: ["code": "g", "until": "2027-06-30", "reference": "11/QĐ"]),
         StewardCommand(verb: .approve, document: ["code": "g", "fields": ["name"], "where": "size < 2", "until": "2026-06-30", "recordsADay": 9]),
         StewardCommand(verb: .pauseAgreement, document: .object(pause + [.init("code", "g"), .init("reference", "12/QĐ")])),
         StewardCommand(verb: .suspend, document: ["code": "g", "reason": "r"]), StewardCommand(verb: .revoke, document: ["code": "g", "reason": "r"], endUser: "u"),
