@@ -1,4 +1,6 @@
 import Core
+import Glibc
+import NIOCore
 import TestSupport
 import Testing
 import Wire
@@ -37,10 +39,9 @@ import Wire
         }
     }
 
-    @Test func readsOnAQueryNodeSlowTheLeadersBuild() async throws {
+    @Test func lateReadsOnAQueryNodeSlowTheLeadersBuild() async throws {
         try await BuildingPair.run(records: 600) { pair in
             try await pair.index(fields: 8)
-            pair.query.replica.pauseBetweenSteps(milliseconds: 1)
             let client = try await pair.connect()
             defer { client.close() }
             let get = Get(
@@ -48,10 +49,10 @@ import Wire
             var stream: UInt32 = 0
             while pair.pauseMilliseconds < 30 {
                 pair.queryBuilder.start()
-                try await until("the node knows that it has no clients") { pair.pauseMilliseconds == 0 }
                 while pair.pauseMilliseconds < 35 {
                     stream += 1
-                    try #require(stream < 20_000, "reads make no pause")
+                    try #require(stream < 2_000, "late reads make no pause")
+                    pair.group.next().execute { usleep(10_000) }
                     try client.send(get, stream)
                     try #require(try await client.answer(stream).error == nil)
                 }

@@ -12,7 +12,7 @@ import Testing
         #expect(pace.size == .group)
         pace.take(lag: 0, reads: reads, waits: writes)
         #expect(pace.size == (writes > 0 ? .short : .whole))
-        #expect(pace.pauseMilliseconds == (writes > 0 ? 40 : 0))
+        #expect(pace.pauseMilliseconds == (writes > 0 ? 20 : 0))
         pace.isBuilding = false
         #expect(pace.size == .whole)
         #expect(pace.pauseMilliseconds == 0)

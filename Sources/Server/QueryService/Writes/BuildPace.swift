@@ -5,12 +5,12 @@ import Replica
 /// How much a query node slows the build of an index: by the rule of `WritePace`, the more the later its reads are.
 ///
 /// Writes, and reads behind a barrier, wait for every step before them. Beside these a build's steps are short, and
-/// have the full pause.
+/// have at least half of the full pause.
 package struct BuildPace: Sendable {
     /// The pause between two steps at full throttle: 10,000,000 records then take 13 minutes in whole steps.
     static let pauseMillisecondsMax = 40.0
     /// The records of a short step.
-    package static let shortStepRecords: UInt8 = 128
+    package static let shortStepRecords: UInt8 = 64
 
     /// Samples without a read or a write after which the node has no clients: half a second.
     static let quietSamplesMin: Int = 100
@@ -27,7 +27,9 @@ package struct BuildPace: Sendable {
     package init() {}
 
     /// The pause that the node asks for between two steps.
-    package var pauseMilliseconds: UInt64 { UInt64((size == .short ? 1 : pace.throttle) * Self.pauseMillisecondsMax) }
+    package var pauseMilliseconds: UInt64 {
+        UInt64(max(size == .short ? 0.5 : 0, pace.throttle) * Self.pauseMillisecondsMax)
+    }
 
     /// The steps that the node asks for. They are short until it knows better.
     package var size: StepSize {
