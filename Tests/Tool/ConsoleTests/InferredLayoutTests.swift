@@ -106,7 +106,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("```\n", [4]), ("(*) Sơ bộ\n", [4]), ("Nguồn: Cục Thống kê,,\nvà các xã.,,\n", [4, 5]),
+        ("```\n", [4]), ("~~~\n", [4]), ("(*) Sơ bộ\n", [4]), ("Nguồn: Cục Thống kê,,\nvà các xã.,,\n", [4, 5]),
         ("Ghi chú:,Số liệu sơ bộ,\n", [4]),
         ("\nSố liệu do các xã báo cáo.\n", [5]), ("(1) Gồm lúa, ngô, khoai, sắn, lạc, đậu\n", [4]),
         ("\nsố liệu sơ bộ\ncủa năm trước\n", [5, 6]), ("* Một\n* Hai\n* Ba\n* Bốn\n* Năm\n", [4, 5, 6, 7, 8]),

@@ -50,7 +50,7 @@ struct Footnotes {
 
     /// Whether the text begins as `(*)`, `* Sơ bộ`, `(1) Sơ bộ`, `Nguồn số liệu:` and a fence of Markdown do.
     static func isMarked(_ text: UnsafeRawBufferPointer) -> Bool {
-        if text.starts(with: "```".utf8) { return true }
+        if isFence(text) { return true }
         if text.starts(with: "(*".utf8) || text.first == UInt8(ascii: "*") && text.contains(0x20) { return true }
         if text.first == UInt8(ascii: "(") || text.first == UInt8(ascii: "[") {
             return text.contains(0x20) && text.prefix(4).contains { ")]".utf8.contains($0) }
@@ -58,6 +58,11 @@ struct Footnotes {
         guard let colon = text.prefix(32).firstIndex(of: UInt8(ascii: ":")) else { return false }
         let label: String = String(decoding: text[..<colon], as: UTF8.self).plainTitle
         return labels.contains(where: label.hasPrefix)
+    }
+
+    /// Whether the text is the line that ends a block of Markdown.
+    static func isFence(_ text: UnsafeRawBufferPointer) -> Bool {
+        text.elementsEqual("```".utf8) || text.elementsEqual("~~~".utf8)
     }
 
     /// The first rows of a file without the notes at their end.

@@ -85,7 +85,8 @@ struct RowSorter {
     }
 
     private mutating func isFootnote(_ row: FileRow) -> Bool {
-        guard lastRecordLine > 0, layout.columns.count > 1 else { return false }
+        guard lastRecordLine > 0 else { return false }
+        guard layout.columns.count > 1 else { return !mayBeExport && row.withText(at: 0, Footnotes.isFence) }
         let mayBegin: Bool = !mayBeExport || row.cells.count < layout.columns.count && layout.separator != nil
         return footnotes.isNote(row, followsGap: row.line > nextLine, mayBegin: mayBegin)
     }
