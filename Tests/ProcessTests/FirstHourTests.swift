@@ -202,6 +202,14 @@ import Testing
         UntranslatedSentences(in: user.home.path).check()
     }
 
+    @Test func theArchiveOfAStartIsNotTakenForThatOfAClustersFile() throws {
+        let user = try StartedFolder()
+        try user.expect(user.start())
+        #expect(try !user.runInside("archive", "list").errors.contains("cluster.toml"))
+        try Files.write("", to: user.path + "/cluster.toml")
+        #expect(try user.runInside("archive", "list").errors.contains("not that of cluster.toml"))
+    }
+
     @Test func aStartWaitsForOneThatIsStopping() async throws {
         let user = try StartedFolder()
         let first = try user.launch()

@@ -28,7 +28,7 @@ package struct StartFolder: Sendable {
     }
 
     /// The folder's absolute path.
-    let path: String
+    package let path: String
 
     init(_ given: String) { path = SymbolicLinks.resolved(given) ?? Paths.absolute(given) }
 

@@ -22,10 +22,13 @@ struct StartLock {
 
     init(_ folder: StartFolder) throws(CommandError) {
         descriptor = try Self.open(folder.file(Self.owner))
-        if Self.isStopping(descriptor) {
+        // An owner takes a moment to notice a Ctrl-C.
+        let noticed = ContinuousClock.now + .milliseconds(500)
+        while Self.firstLockedByte(descriptor) == 0, .now < noticed { usleep(20_000) }
+        if Self.firstLockedByte(descriptor) == 1 {
             StandardStreams.note("waiting for Kho to stop in \(folder.path)")
             let end = ContinuousClock.now + Supervisor.stopLimit * 5
-            while Self.isStopping(descriptor), StopRequests.count == 0, .now < end { usleep(20_000) }
+            while Self.firstLockedByte(descriptor) == 1, StopRequests.count == 0, .now < end { usleep(20_000) }
         }
         var lock = Self.wholeFile
         guard fcntl(descriptor, F_SETLK, &lock) == 0 else {
@@ -47,9 +50,10 @@ struct StartLock {
         _ = fcntl(descriptor, F_SETLK, &first)
     }
 
-    private static func isStopping(_ descriptor: Int32) -> Bool {
+    /// 0 while the owner runs, 1 while it stops, and nil without one.
+    private static func firstLockedByte(_ descriptor: Int32) -> Int? {
         var lock = wholeFile
-        return fcntl(descriptor, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK && lock.l_start > 0
+        return fcntl(descriptor, F_GETLK, &lock) == 0 && lock.l_type != F_UNLCK ? Int(lock.l_start) : nil
     }
 
     /// The process that owns the folder: nil if there is none, 0 if this one cannot see it. Not for the owner, since

@@ -60,8 +60,12 @@ extension ArchivePlace {
     static func find(folder: String?, key: String?, settings: () throws(CommandError) -> Settings) throws
         -> ArchivePlace
     {
-        let isNamed = try folder != nil || StartFolder.current(settings()) != nil
-        let deployed = isNamed ? nil : try DeployedArchive.find()
+        let started = folder == nil ? try StartFolder.current(settings()) : nil
+        if let started, FileAccess.exists(Deployment.usualPath) {
+            StandardStreams.warn(
+                "this reads the archive of \(started.path), and not that of cluster.toml: check --context")
+        }
+        let deployed = folder == nil && started == nil ? try DeployedArchive.find() : nil
         return try ArchivePlace(folder: folder ?? deployed?.folder, key: key ?? deployed?.key, settings: settings)
     }
 }
