@@ -58,8 +58,8 @@ def excuse(failure, case, response):
         return beyond_schemas(response.json(), case)
     if failure.code == UNDECLARED_METHOD and failure.method == "TRACE" and is_by_nginx:
         return "nginx itself refuses TRACE, without Allow"
-    if failure.code == INVALID_BUT_TAKEN and is_too_long_under_false_condition(failure, response):
-        return "If-Match is evaluated before the content (RFC 9110, 13.2.1)"
+    if failure.code == INVALID_BUT_TAKEN and is_bad_field_under_false_condition(failure, response):
+        return "a condition is evaluated before the content (RFC 9110, 13.2.1)"
     if failure.code == INVALID_BUT_TAKEN and re.search(r"/count\?(.*&)?by=(&|$)", response.request.url):
         return "an empty by is none" if re.findall(r"violates `(\w+)`", failure.message) == ["enum"] else None
     if failure.code == INVALID_BUT_TAKEN and case.path.endswith("/files"):
@@ -84,14 +84,15 @@ def excuse(failure, case, response):
     return None
 
 
-def is_too_long_under_false_condition(failure, response):
-    """A PATCH whose only fault is the length of a field's value, and whose If-Match is false."""
+def is_bad_field_under_false_condition(failure, response):
+    """A write whose only fault is a field that is too long or missing, and whose condition is false."""
     request = response.request
-    if request.method != "PATCH" or "If-Match" not in request.headers or response.status_code != 412:
+    if not any(name in request.headers for name in ("If-Match", "If-None-Match")) or response.status_code != 412:
         return False
     broken = re.findall(r"violates `(\w+)`(?: at (\S+))?", failure.message)
-    is_too_long = all(rule == "maxLength" and place.startswith("/properties/fields/") for rule, place in broken)
-    return bool(broken) and is_too_long and response.json()["code"] == "KHO-3001"
+    rules = ("maxLength", "required")
+    is_of_field = all(rule in rules and place.startswith("/properties/fields/") for rule, place in broken)
+    return bool(broken) and is_of_field and response.json()["code"] == "KHO-3001"
 
 
 def beyond_schemas(problem, case):

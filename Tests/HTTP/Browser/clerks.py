@@ -107,7 +107,7 @@ def update(rig: Rig, owner: Person) -> None:
     upload(owner, file, deletes=True)
     owner.look("deletions")
     owner.enter("#deletions", "1")
-    check("one record is deleted", owner.browser.texts("dd")[1:], ["0", "1"])
+    check("one record is deleted", owner.browser.texts("dd")[-2:], ["0", "1"])
 
 
 def be_refused(rig: Rig, owner: Person) -> None:
