@@ -7,7 +7,7 @@ import Testing
 
     @Test func eachFileImportsOnlyWhatWasCompiledBeforeIt() throws {
         var known: Set<String> = ["Swift", "Glibc", "Dispatch", "Synchronization"]
-        known.formUnion(["CKhoPlatform", "Resources", "CLMDB", "COpenSSL", "CZlib", "CExpat"])
+        known.formUnion(["CKhoPlatform", "Resources", "CLMDB", "COpenSSL", "CZlib", "CExpat", "CStatx"])
         let modules = try modules()
         #expect(Set(modules.map(\.name)).isSuperset(of: ["Core", "Peers", "HTTPGateway", "Fuzz"]))
         for (name, files) in modules {
@@ -31,11 +31,11 @@ import Testing
             } else if let match = line.firstMatch(of: /^ +folders (\w+) (.*)/) {
                 let files = try match.2.split(separator: " ").flatMap { try package.swiftFiles(below: String($0)) }
                 modules.append((String(match.1), files))
-            } else if let match = line.firstMatch(of: /module (\w+) (Sources\/.*)/) {
-                let names = Set(match.2.matches(of: /\w+/).map { "\($0.0).swift" })
-                let files = try package.swiftFiles(of: String(match.1))
-                    .filter { names.contains(URL(fileURLWithPath: $0.path).lastPathComponent) }
-                #expect(!files.isEmpty, "\(line)")
+            } else if let match = line.firstMatch(of: /^ +part (\w+) (.*)/) {
+                let names = Set(match.2.split(separator: " ").map { "\($0).swift" })
+                let all = try package.swiftFiles(of: String(match.1)) + package.swiftFiles(below: "Tests/Fuzz/StandIns")
+                let files = all.filter { names.contains(URL(fileURLWithPath: $0.path).lastPathComponent) }
+                #expect(files.count == names.count, "\(line)")
                 modules.append((String(match.1), files))
             }
         }
