@@ -47,10 +47,6 @@ package struct WriteSearch {
                 (isKnown, codes) = (isKnown || !writes.versions.isEmpty, writes.catalogue.datasets.map(\.code))
             }
         } catch { throw cluster.fork?.error ?? CommandError(error) }
-        guard isKnown else {
-            if let fork = cluster.fork { throw fork.error }
-            throw .badData(Message("the archive has no dataset \(code) in this period").suggesting(code, among: codes))
-        }
         if let first = cluster.periods.first?.start, first.index > LogIndex(0), period.begins(by: first) {
             let lack: Message = "the archive begins after \(first.phrase); earlier writes are not listed"
             let hint: Message = "if this is a node's folder, a mount of the off-site store may have earlier backups"
@@ -59,6 +55,11 @@ package struct WriteSearch {
         for gap in cluster.gaps where period.begins(by: gap.end) && !period.isOver(at: gap.start) {
             guard gap.start.index < settled.index else { continue }
             omissions.append("writes in the gap between \(gap.start.phrase) and \(gap.end.phrase) are not listed")
+        }
+        guard isKnown else {
+            if let fork = cluster.fork { throw fork.error }
+            let lack: Message = "the archive has no dataset \(code) in this period"
+            throw .badData(lack.suggesting(code, among: codes), details: omissions)
         }
     }
 

@@ -104,6 +104,14 @@ import Testing
         #expect(try omissions(.init(since: "1", until: nil)) == 1)
     }
 
+    @Test func anUnknownDatasetMayBeNewerThanTheArchive() throws {
+        let error = #expect(throws: CommandError.self) {
+            _ = try WriteSearch(
+                archive.archived(), dataset: "shops", period: .init(since: "1", until: "90"), in: archive.scratch)
+        }
+        #expect(error?.details.count == 1)
+    }
+
     @Test func aPeriodOfTheFormerClusterIsNamed() async throws {
         let new: TestArchive = try .init(beside: archive)
         try new.fill(through: 30)
