@@ -210,6 +210,25 @@ import Testing
         #expect(try user.runInside("archive", "list").errors.contains("not that of cluster.toml"))
     }
 
+    @Test(arguments: [("127.0.1.1", false), ("127.0.2.1", true)])
+    func theArchiveOfAClustersFileIsNotTakenForThatOfAnotherContext(host: String, warns: Bool) throws {
+        let user = try StartedFolder()
+        user.path = user.home.path
+        try Files.write(
+            """
+            name = "a"
+            packages = "."
+            archive = "/srv/archive"
+            active = "main"
+            [sites.main]
+            storage.n1 = "127.0.1.1"
+            query.q1 = "127.0.1.2"
+            """, to: user.path + "/cluster.toml")
+        try user.expect(user.run("context", "add", "b", "--admin-endpoints", "\(host):7402"))
+        let errors = try user.runInside("archive", "logs", "--to", "logs", "--context", "b").errors
+        #expect(errors.contains("context b names none of its nodes") == warns, "\(errors)")
+    }
+
     @Test func aStartWaitsForOneThatIsStopping() async throws {
         let user = try StartedFolder()
         let first = try user.launch()

@@ -17,11 +17,16 @@ package struct DeployedArchive {
         echo "$d"; cat; fusermount3 -uz "$d"; wait; rmdir "$d"
         """
 
-    /// Nil if the working directory has no `cluster.toml`.
-    package static func find() throws -> DeployedArchive? {
+    /// Nil if the working directory has no `cluster.toml`. Warns if the context seems to be another cluster's.
+    package static func find(beside settings: Settings) throws -> DeployedArchive? {
         guard FileAccess.exists(Deployment.usualPath) else { return nil }
         do {
             let file = try ClusterFile.load(Deployment.usualPath)
+            let hosts = ((settings.endpoints?.value ?? []) + (settings.adminEndpoints?.value ?? [])).map(\.host)
+            if let context = settings.context, !file.nodes.contains(where: { hosts.contains($0.host) }) {
+                StandardStreams.warn(
+                    "this reads the archive of cluster.toml, and context \(context) names none of its nodes")
+            }
             var secrets = Secrets(of: file)
             try secrets.readCredentials()
             let folder = file.store.isBucket ? try mount(file.store, secrets.credentials) : file.store.target

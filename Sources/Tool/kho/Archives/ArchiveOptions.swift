@@ -65,7 +65,7 @@ extension ArchivePlace {
             StandardStreams.warn(
                 "this reads the archive of \(started.path), and not that of cluster.toml: check --context")
         }
-        let deployed = folder == nil && started == nil ? try DeployedArchive.find() : nil
+        let deployed = folder == nil && started == nil ? try DeployedArchive.find(beside: settings()) : nil
         return try ArchivePlace(folder: folder ?? deployed?.folder, key: key ?? deployed?.key, settings: settings)
     }
 }
