@@ -52,6 +52,36 @@ import Testing
         #expect(try await clerk.upload(workbook, to: "xa").text.contains("undo a colleague"))
     }
 
+    @Test func aChangeWhileTheImportWaitsForItsTurnIsWarnedOf() async throws {
+        // The same configuration in this process, where the test can take all slots.
+        var configuration = try WebConfiguration.load("\(office.cluster.folder)/pages-\(clerk.port).toml")
+        let ports = HeldPort.forGood(2)
+        configuration.listen = Endpoint(host: "127.0.0.1", port: ports[0])
+        configuration.monitor = Endpoint(host: "127.0.0.1", port: ports[1])
+        var slots: UploadSlots?
+        let service = try RunningService(configuration, timeouts: HTTPTimeouts()) {
+            slots = $2.uploads.slots
+            return StewardSite($0, $1, $2)
+        }
+        _ = try await service.start()
+        let person = Person(port: ports[0], token: try office.token("owner"))
+        let check = try await person.upload(try await person.get("/en/datasets/xa/records.xlsx").body, to: "xa")
+        for _ in 0..<Limits.webUploadsInWork { await slots?.take() }
+        let path = try #require(try await check.press("commit").page.header("Location"))
+        // The workbook has its time to the second.
+        try await Task.sleep(for: .seconds(2))
+        try office.load("xa", ["key,name", "yen-the,Yên Thế mới"])
+        slots?.giveBack()
+
+        var again = try await person.open(path)
+        while again.page.header("Refresh") != nil { again = try await person.open(path) }
+        #expect(again.text.contains("nothing was written") && again.text.contains("undo a colleague"))
+        #expect(try await stored("xa")["yen-the"]?.first == "Yên Thế mới")
+        try await again.commit()
+        #expect(try await stored("xa")["yen-the"]?.first == "Yên Thế")
+        await service.stop()
+    }
+
     @Test func aFileWithTwoBadRowsIsAskedAboutCheckedAndWrittenOnce() async throws {
         let before = try await stored()
         let sent = file(

@@ -8,7 +8,7 @@ package final class UploadResources: Sendable {
     package let fileBytes: Int
     /// Bytes of all files.
     let disk: BodyBytes
-    private let slots = UploadSlots(Limits.webUploadsInWork)
+    let slots: UploadSlots = UploadSlots(Limits.webUploadsInWork)
 
     init(fileBytes: Int) {
         self.fileBytes = fileBytes

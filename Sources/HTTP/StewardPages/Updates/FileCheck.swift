@@ -30,6 +30,8 @@ struct FileCheck: Sendable {
     let mirror: MirrorPlan?
     /// Nil unless a record was changed after the file was downloaded.
     let laterChange: (downloaded: Int64, changed: Int64)?
+    /// It was confirmed, but no longer held when the import's turn came.
+    var isOutdated: Bool = false
 
     /// An import reads keys, which the disclosure log has if they are personal.
     static var context: RequestContext {
@@ -97,17 +99,22 @@ struct UpdateResult: Sendable {
     let removesOthers: Bool
     let plannedDeletions: Int
 
-    /// Imports the file as it was checked.
-    init(of file: SentFile, _ check: FileCheck, by upload: FileUpload, in uploads: UploadResources) async {
+    /// Imports the file as it was checked. Nil, and nothing is written, if the check no longer holds at its turn.
+    init?(of file: SentFile, _ check: FileCheck, by upload: FileUpload, as caller: Caller, in uploads: UploadResources)
+        async
+    {
         removesOthers = file.removesOthers
         plannedDeletions = check.deletions
         do throws(Problem) {
-            outcome = try await uploads.inTurn { () async throws(Problem) -> FileUpload.Outcome in
+            outcome = try await uploads.inTurn { () async throws(Problem) -> FileUpload.Outcome? in
+                let now = try await caller.freshView(check.dataset.code).description
+                guard try await check.holds(for: file, in: now, as: caller) else { return nil }
                 let content = try file.content.input()
                 do throws(FileRefusal) {
                     return await upload.run(try await upload.open(content), isDryRun: false, mirror: check.mirror)
                 } catch { throw Problem(error, written: 0) }
             }
+            if outcome == nil { return nil }
         } catch { problem = error }
         if case .client(let error)? = outcome?.failure {
             problem = Problem(error, hasToken: true)

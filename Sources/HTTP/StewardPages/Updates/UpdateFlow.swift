@@ -50,7 +50,9 @@ struct UpdateFlow {
             return request.method == .POST ? visit.redirect(pages.path(of: id)) : UpdateReport(pages).result(result)
         case .waiting(let file, let shown)?:
             guard !wantsRejects else { return try RejectList(pages, shown?.dryRun).workbook() }
-            if request.method != .POST, let shown { return UpdateReport(pages).check(shown, of: file, nil) }
+            if request.method != .POST, let shown, !shown.isOutdated {
+                return UpdateReport(pages).check(shown, of: file, nil)
+            }
             return try await proceed(with: file, shown, data)
         }
     }
@@ -82,15 +84,17 @@ struct UpdateFlow {
         let permit = try visit.caller.load.file()
         defer { withExtendedLifetime(permit) {} }
         let view = try await visit.caller.freshView(owner.dataset)
+        let outdated = Fault(
+            input: nil,
+            text: visit.say("This page was out of date, and nothing was written. Check it again before you confirm"))
+        if let shown, shown.isOutdated { return try await check(file, view, shown.answers, outdated) }
         guard data["step"] == "commit" else { return try await check(file, view, data[all: "answer"]) }
         guard let shown, shown.id == data["check"],
             try await shown.holds(for: file, in: view.description, as: visit.caller)
         else {
             // After a double click, the change is the import that the first click has begun.
             guard case .waiting? = waiting.phase(of: id, for: owner) else { return visit.redirect(pages.path(of: id)) }
-            let text = visit.say(
-                "This page was out of date, and nothing was written. Check it again before you confirm")
-            return try await check(file, view, data[all: "answer"], Fault(input: nil, text: text))
+            return try await check(file, view, data[all: "answer"], outdated)
         }
         guard shown.deletions == 0 || Typed.whole(data["deletions"]) == Int64(shown.deletions) else {
             let fault = Fault(
@@ -98,9 +102,14 @@ struct UpdateFlow {
             return UpdateReport(pages).check(shown, of: file, fault)
         }
         let upload = try upload(view, shown.answers)
-        waiting.start(id) { [uploads] in
+        waiting.start(id) { [uploads, caller = visit.caller.lasting] in
             defer { withExtendedLifetime(permit) {} }
-            return await UpdateResult(of: file, shown, by: upload, in: uploads)
+            if let result = await UpdateResult(of: file, shown, by: upload, as: caller, in: uploads) {
+                return .done(result)
+            }
+            var check = shown
+            check.isOutdated = true
+            return .waiting(file, check)
         }
         return visit.redirect(pages.path(of: id))
     }

@@ -5,8 +5,8 @@ import Synchronization
 
 /// The uploads between their check page and their button, and afterwards their results.
 ///
-/// An entry belongs to one person in one post, and to one dataset. It goes from `waiting` to `running` once, so no
-/// file is imported twice. Unless it is running, it ends after its lifetime, and its file with it.
+/// An entry belongs to one person in one post, and to one dataset. It returns from `running` to `waiting` only if
+/// nothing was written, so no file is imported twice. Unless it is running, it ends with its file after its lifetime.
 final class WaitingFiles: Sendable {
     /// Who may use an entry.
     struct Owner: Equatable, Sendable {
@@ -67,15 +67,15 @@ final class WaitingFiles: Sendable {
     }
 
     /// Begins the import, unless that was done before. It goes on if the browser leaves.
-    func start(_ id: String, _ work: @escaping @Sendable () async -> UpdateResult) {
+    func start(_ id: String, _ work: @escaping @Sendable () async -> Phase) {
         change(id) { entry in
             guard entry.isWaiting else { return }
             entry.expiry?.cancel()
             entry.phase = .running
             Task {
-                let result = await work()
+                let next = await work()
                 change(id) { entry in
-                    entry.phase = .done(result)
+                    entry.phase = next
                     entry.expiry = expiry(of: id)
                 }
             }
