@@ -42,12 +42,17 @@ package struct JSONReader {
     package mutating func sequence() throws(InputError) -> [(line: Int, value: Document)] {
         if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }
         var values: [(line: Int, value: Document)] = []
+        var counted = (position: 0, line: firstLine)
+        func currentLine() -> Int {
+            counted = (position, counted.line + bytes[counted.position..<position].count { $0 == 0x0A })
+            return counted.line
+        }
         while true {
             skipSpace()
             guard position < bytes.count else { return values }
             let start = position
             guard current == UInt8(ascii: "[") else {
-                values.append((place(start).line, try value(depth: Document.depth)))
+                values.append((currentLine(), try value(depth: Document.depth)))
                 continue
             }
             position += 1
@@ -58,7 +63,7 @@ package struct JSONReader {
             }
             repeat {
                 skipSpace()
-                let line = place(position).line
+                let line = currentLine()
                 values.append((line, try value(depth: Document.depth - 1)))
             } while try goesOn(UInt8(ascii: "]"), "the list", start)
         }

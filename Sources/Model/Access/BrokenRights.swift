@@ -27,7 +27,7 @@ package enum BrokenRights {
                 guard let after = new.agreement(code: result.code), let dataset = new.dataset(after.dataset),
                     dataset.keepsChanges
                 else { continue }
-                let before = old.agreements.first { $0.id == after.id }
+                let before = old.agreement(after.id)
                 if !continues(before, as: after, dataset.schema.mask, at: time) { numbers.append(after.id.rawValue) }
             case .dataset:
                 guard let after = new.dataset(code: result.code), after.keepsChanges else { continue }
@@ -36,7 +36,7 @@ package enum BrokenRights {
                 guard let deleted = before?.schema.mask.subtracting(after.schema.mask), !deleted.isEmpty else {
                     continue
                 }
-                for agreement in new.agreements where agreement.dataset == after.id {
+                for agreement in new.agreements(about: after.id) {
                     guard let named = agreement.condition?.fields else { continue }
                     if !named.intersection(deleted).isEmpty { numbers.append(agreement.id.rawValue) }
                 }

@@ -39,7 +39,7 @@ extension CatalogueDifference {
     /// the agreement is new or changed.
     mutating func nameWritersWithoutProbe(from old: Catalogue, to new: Catalogue, at time: LogTime) {
         if kind == .dataset, let dataset = new.dataset(code: code) {
-            for agreement in new.agreements where agreement.dataset == dataset.id {
+            for agreement in new.agreements(about: dataset.id) {
                 let barred: FieldMask = new.fieldsBarred(byIndexesSince: old, to: agreement, at: time)
                 guard !barred.isEmpty else { continue }
                 let (names, all) = (dataset.names(of: barred), dataset.names(of: dataset.fieldsUnique(with: barred)))
@@ -104,7 +104,7 @@ extension Catalogue {
     func consumers(of agreement: Agreement) -> [Principal] {
         switch agreement.consumer {
         case let .principal(id): principal(id).map { [$0] } ?? []
-        case let .agency(id): principals.filter { $0.agency == id && $0.role == .consumer }
+        case let .agency(id): principals(of: id).filter { $0.role == .consumer }
         }
     }
 }

@@ -94,7 +94,7 @@ package struct CatalogueDifference: Equatable, Sendable {
         nameWritersWithoutProbe(from: old, to: new, at: time)
         guard !added.isEmpty, let before = old.dataset(code: code), let after = new.dataset(before.id) else { return }
         var codes: [String] = []
-        for agreement in old.agreements where agreement.dataset == before.id && agreement.actions.contains(.write) {
+        for agreement in old.agreements(about: before.id) where agreement.actions.contains(.write) {
             // One that gives the right up is not stopped by the field.
             guard let kept = new.agreement(code: agreement.code), kept.state == .approved, kept.actions.contains(.write)
             else { continue }

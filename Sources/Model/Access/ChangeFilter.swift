@@ -43,10 +43,10 @@ package struct ChangeFilter {
     }
 
     /// The fields that conditions of the dataset's approved agreements name, whatever their terms: a term begins
-    /// without an entry of its own. Costs by the number of all agreements.
+    /// without an entry of its own. Costs by the number of the dataset's agreements.
     package static func decidingFields(of dataset: Dataset, in catalogue: Catalogue) -> FieldMask {
         var fields = FieldMask()
-        for agreement in catalogue.agreements where agreement.dataset == dataset.id && agreement.state == .approved {
+        for agreement in catalogue.agreements(about: dataset.id) where agreement.state == .approved {
             if let condition = agreement.condition { fields = fields.union(condition.fields) }
         }
         return fields.intersection(dataset.schema.mask)

@@ -22,21 +22,22 @@ package enum SelfOpening {
     }
 
     /// What holds for one principal. Agreements count whatever their term, and unless they have ended for good: a record that was changed under
-    /// one is open under another that comes later. Costs by the number of agreements between the two.
+    /// one is open under another that comes later. Costs by the square of the number of agreements between the two.
     package static func findings(for principal: Principal, dataset: Dataset, in catalogue: Catalogue) -> [Finding] {
         // The owner sees every record anyway.
         guard principal.role == .consumer, principal.agency != dataset.owner else { return [] }
         let agreements = catalogue.agreements(of: principal, about: dataset.id).filter { $0.state != .revoked && $0.state != .ended }
         let writing = agreements.filter { $0.actions.contains(.write) }
         guard !writing.isEmpty else { return [] }
+        let unconditional = agreements.filter { $0.state == .approved && $0.condition == nil }
         return agreements.compactMap { agreement in
             let reads = agreement.actions.intersection(.read)
             guard let condition = agreement.condition, !reads.isEmpty else { return nil }
             // What the principal sees of every record, for at least as long, is not opened by a condition.
-            let approved: [Agreement] = agreements.filter { other in
-                other.state == .approved && other.until.map { end in agreement.until.map { $0 <= end } == true } != false
+            let lasting = unconditional.filter { other in
+                other.until.map { end in agreement.until.map { $0 <= end } == true } != false
             }
-            let open = approved.filter { $0.condition == nil && $0.actions.isSuperset(of: reads) }.reduce(AccessPlan.fields(ofClassOf: dataset)) {
+            let open = lasting.filter { $0.actions.isSuperset(of: reads) }.reduce(AccessPlan.fields(ofClassOf: dataset)) {
                 $0.union($1.fields)
             }
             guard !agreement.fields.isSubset(of: open) else { return nil }
@@ -57,11 +58,13 @@ package enum SelfOpening {
 
     /// What an administrator is told of the parties of an agreement: those findings that the agreement has a part in.
     package static func warnings(about agreement: Agreement, in catalogue: Catalogue) -> [String] {
-        guard let dataset = catalogue.dataset(agreement.dataset) else { return [] }
+        guard agreement.condition != nil || agreement.actions.contains(.write),
+            let dataset = catalogue.dataset(agreement.dataset)
+        else { return [] }
         let principals: [Principal] =
             switch agreement.consumer {
             case let .principal(id): catalogue.principal(id).map { [$0] } ?? []
-            case let .agency(id): catalogue.principals.filter { $0.agency == id }
+            case let .agency(id): catalogue.principals(of: id)
             }
         // The systems of an agency mostly have the same rights: one line for all of them.
         var found: [(finding: Finding, paths: [String])] = []

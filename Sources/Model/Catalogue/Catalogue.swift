@@ -30,6 +30,7 @@ package struct Catalogue: Sendable {
     var withdrawals: [[UInt8]: Withdrawal] = [:]
     /// Who has which identity.
     private var identities: [IdentityKey: PrincipalID] = [:]
+    private var lookup: ObjectIndex = ObjectIndex()
 
     package init() {}
 
@@ -38,10 +39,11 @@ package struct Catalogue: Sendable {
     package func agency(_ id: AgencyID) -> Agency? { Self.find(agencies, id, \.id) }
     package func principal(_ id: PrincipalID) -> Principal? { Self.find(principals, id, \.id) }
     package func dataset(_ id: DatasetID) -> Dataset? { Self.find(datasets, id, \.id) }
+    package func agreement(_ id: AgreementID) -> Agreement? { Self.find(agreements, id, \.id) }
     package func issuer(_ id: IssuerID) -> Issuer? { Self.find(issuers, id, \.id) }
-    package func agency(code: String) -> Agency? { agencies.first { $0.code.utf8.elementsEqual(code.utf8) } }
-    package func dataset(code: String) -> Dataset? { datasets.first { $0.code.utf8.elementsEqual(code.utf8) } }
-    package func agreement(code: String) -> Agreement? { agreements.first { $0.code.utf8.elementsEqual(code.utf8) } }
+    package func agency(code: String) -> Agency? { number(.agency, code).flatMap { agency(AgencyID($0)) } }
+    package func dataset(code: String) -> Dataset? { number(.dataset, code).flatMap { dataset(DatasetID($0)) } }
+    package func agreement(code: String) -> Agreement? { number(.agreement, code).flatMap { agreement(AgreementID($0)) } }
     package func issuer(code: String) -> Issuer? { issuers.first { $0.code.utf8.elementsEqual(code.utf8) } }
 
     /// The principal with this identity, active or not.
@@ -49,7 +51,12 @@ package struct Catalogue: Sendable {
 
     /// The principal of this code in this agency.
     package func principal(agency: AgencyID, code: String) -> Principal? {
-        principals.first { $0.agency == agency && $0.code.utf8.elementsEqual(code.utf8) }
+        lookup[.system(agency, Array(code.utf8))].first.flatMap { principal(PrincipalID($0)) }
+    }
+
+    /// The agency's principals, in the order of their making.
+    package func principals(of agency: AgencyID) -> [Principal] {
+        lookup[.principals(agency)].compactMap { principal(PrincipalID($0)) }
     }
 
     /// The active principal that a certificate names, or nil.
@@ -60,10 +67,17 @@ package struct Catalogue: Sendable {
 
     /// Agreements about the dataset that concern the principal, in whatever state.
     package func agreements(of principal: Principal, about dataset: DatasetID) -> [Agreement] {
-        agreements.filter {
-            $0.dataset == dataset && ($0.consumer == .principal(principal.id) || $0.consumer == .agency(principal.agency))
-        }
+        let own = lookup[.parties(dataset, .principal(principal.id))]
+        let ofAgency = lookup[.parties(dataset, .agency(principal.agency))]
+        return (own + ofAgency).sorted().compactMap { agreement(AgreementID($0)) }
     }
+
+    /// The agreements about the dataset, in the order of their making.
+    package func agreements(about dataset: DatasetID) -> [Agreement] {
+        lookup[.agreements(dataset)].compactMap { agreement(AgreementID($0)) }
+    }
+
+    private func number(_ kind: ObjectKind, _ code: String) -> UInt32? { lookup[.code(kind, Array(code.utf8))].first }
 
     /// By binary search: objects are in the order of their numbers.
     private static func find<Object, ID: Comparable>(_ objects: [Object], _ id: ID, _ key: (Object) -> ID) -> Object? {
@@ -126,13 +140,13 @@ package struct Catalogue: Sendable {
             }
             guard key.count == 5, let kind = ObjectKind(rawValue: key[0]) else { throw .invalid(at: 0, "unknown kind of object") }
             switch kind {
-            case .agency: agencies.append(try Agency(decoding: value))
+            case .agency: append(try Agency(decoding: value), \.agencies)
             case .principal:
                 let principal = try Principal(decoding: value)
-                principals.append(principal)
+                append(principal, \.principals)
                 for identity in principal.identities { identities[identity.key] = principal.id }
-            case .dataset: datasets.append(try Dataset(decoding: value))
-            case .agreement: agreements.append(try Agreement(decoding: value))
+            case .dataset: append(try Dataset(decoding: value), \.datasets)
+            case .agreement: append(try Agreement(decoding: value), \.agreements)
             case .issuer: issuers.append(try Issuer(decoding: value))
             case .revocation:
                 let revocation = try Revocation(decoding: value)
@@ -167,13 +181,13 @@ package struct Catalogue: Sendable {
 
     mutating func remove(_ kind: ObjectKind, _ number: UInt32) {
         switch kind {
-        case .agency: agencies.removeAll { $0.number == number }
+        case .agency: remove(number, \.agencies)
         case .principal:
             forgetIdentities(of: PrincipalID(number))
-            principals.removeAll { $0.number == number }
-        case .dataset: datasets.removeAll { $0.number == number }
-        case .agreement: agreements.removeAll { $0.number == number }
-        case .issuer: issuers.removeAll { $0.number == number }
+            remove(number, \.principals)
+        case .dataset: remove(number, \.datasets)
+        case .agreement: remove(number, \.agreements)
+        case .issuer: remove(number, \.issuers)
         // None is ever removed: the certificates are still there.
         case .revocation: break
         case .rules: rules = nil
@@ -207,11 +221,23 @@ package struct Catalogue: Sendable {
 
     /// In the place of the one of its number; a new one at the end, and its number is used up.
     private mutating func put<Object: CatalogueObject>(_ object: Object, _ objects: WritableKeyPath<Catalogue, [Object]>) {
-        if let place = self[keyPath: objects].firstIndex(where: { $0.number == object.number }) {
+        if let place = Self.place(in: self[keyPath: objects], object.number, \.number) {
+            lookup.replace(self[keyPath: objects][place], by: object)
             self[keyPath: objects][place] = object
         } else {
-            self[keyPath: objects].append(object)
+            append(object, objects)
             nextID = object.number + 1
         }
+    }
+
+    private mutating func append<Object: CatalogueObject>(_ object: Object, _ objects: WritableKeyPath<Catalogue, [Object]>) {
+        self[keyPath: objects].append(object)
+        lookup.replace(nil, by: object)
+    }
+
+    private mutating func remove<Object: CatalogueObject>(_ number: UInt32, _ objects: WritableKeyPath<Catalogue, [Object]>) {
+        guard let position = Self.place(in: self[keyPath: objects], number, \.number) else { return }
+        let removed = self[keyPath: objects].remove(at: position)
+        lookup.replace(removed, by: nil)
     }
 }

@@ -206,7 +206,7 @@ package enum AgreementState: String, Sendable, CaseIterable {
 
 /// The unit of permission: a provider lets a consumer do some actions with some fields of the records that fulfil a condition.
 package struct Agreement: Equatable, Sendable {
-    package enum Consumer: Equatable, Sendable {
+    package enum Consumer: Hashable, Sendable {
         case principal(PrincipalID)
         case agency(AgencyID)
     }

@@ -25,10 +25,16 @@ extension RandomApprovalTests {
         // A debug build of `kho` takes seconds to start. With this offset, the first six seeds give every warning.
         let cases = (firstSeed..<firstSeed + approvals).map { RandomNarrowing(seed: $0 + 289) }
         try office.cluster.makeConsumer(agency: "owner", system: "owner", name: "steward")
-        try office.apply(RandomNarrowing.otherRights, cases.map { "- " + $0.proposal }.joined(separator: "\n"))
+        try office.apply(RandomNarrowing.otherRights)
         try office.cluster.command(["dataset", "pause", "kin", "--urgent", "--until=2099-12-31", "--reason=r"])
         var unseen = Set(Self.wordings.map(\.terminal))
-        for one in cases {
+        for (position, one) in cases.enumerated() {
+            // Ten at a time: each agreement is warned of together with every other one of the same parties.
+            if position % 10 == 0 {
+                let done = cases[..<position].suffix(10).map { "{kind: agreement, code: \($0.code), state: revoked}" }
+                let next = cases[position...].prefix(10).map(\.proposal)
+                try office.apply((done + next).map { "- " + $0 }.joined(separator: "\n"))
+            }
             let check = try await stewards[0].open("/en/agreements/\(one.code)/approve").press("check", one.answers)
             let shown = check.page.html.split(separator: "<b>Warning:</b> ").dropFirst().map { $0.prefix { $0 != "<" } }
             let words = ["agreement", "approve", one.code, "--dry-run"] + one.options

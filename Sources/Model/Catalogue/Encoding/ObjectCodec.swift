@@ -6,6 +6,8 @@ protocol CatalogueObject: Equatable {
     static var kind: ObjectKind { get }
     /// Unlike that of any other object of any kind.
     var number: UInt32 { get }
+    /// What the catalogue finds it by, besides its number.
+    var lookupKeys: [ObjectIndex.Key] { get }
     func encoded() -> [UInt8]
     init(decoding bytes: [UInt8]) throws(DecodingError)
 }

@@ -35,8 +35,8 @@ extension Catalogue {
     }
 
     private func hasSteward(agency code: String) -> Bool {
-        let id = agency(code: code)?.id
-        return principals.contains { $0.agency == id && $0.steward }
+        guard let id = agency(code: code)?.id else { return false }
+        return principals(of: id).contains(where: \.steward)
     }
 
     /// Nil if nothing is left, or if it cannot be said in this catalogue.

@@ -96,9 +96,9 @@ extension AdminService {
         // The right is checked again where the change is applied.
         var plan = Plan(
             index: state.position.index, level: catalogue.level, actor: try administrator(caller, catalogue).id)
-        var changed = catalogue
+        // Each change is made on both. To take `before` from `changed` would copy the catalogue for each.
+        var (before, changed) = (catalogue, catalogue)
         for (position, change) in changes.enumerated() {
-            let before = changed
             let check: UniqueIndexCheck? = try indexCheck(of: change, in: before, stack)
             do throws(CatalogueError) {
                 try changed.expectSubject(of: change)
@@ -126,6 +126,10 @@ extension AdminService {
                     .init(
                         change: change, whole: whole, result: result, difference: difference, dataset: old,
                         warnings: warnings))
+                _ = try before.applyCompleted(change, by: plan.actor, at: state.position.index.next, time: state.time)
+                if let check {
+                    _ = before.retireIndexes(of: check.old.id, built: check.built, at: state.position.index.next)
+                }
             } catch { throw Self.refused(position, error.path, error.message) }
             try expectEmpty(plan.steps[position], at: position, stack)
         }

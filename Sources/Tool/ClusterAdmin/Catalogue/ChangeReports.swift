@@ -45,9 +45,10 @@ extension ChangeOutcome {
 
     /// The nodes' warnings. A warning that repeats a line is prefixed with the name of its object.
     package var warnings: [String] {
-        objects.map(\.result).flatMap { object -> [String] in
+        let linesByName = Dictionary(grouping: lines, by: \.objectName)
+        return objects.map(\.result).flatMap { object -> [String] in
             let name = object.objectName
-            let kept = lines.filter { $0.objectName == name }.map { "\($0.change.dropFirst(2)): \($0.detail)" }
+            let kept = linesByName[name, default: []].map { "\($0.change.dropFirst(2)): \($0.detail)" }
             return (object.warnings ?? []).map { kept.contains($0) ? "\(name): \($0)" : $0 }
         }
     }
@@ -168,8 +169,8 @@ extension ChangeOutcome {
     /// Says how to watch the build of the indexes that existing datasets have got.
     package func tellBuilds() {
         let updated = objects.map(\.result).filter { $0.kind == "dataset" && $0.effect == "updated" }
-        for dataset in updated
-        where lines.contains(where: { $0.objectName == dataset.objectName && $0.change.hasPrefix("+ index ") }) {
+        let indexed = Set(lines.filter { $0.change.hasPrefix("+ index ") }.map(\.objectName))
+        for dataset in updated where indexed.contains(dataset.objectName) {
             StandardStreams.note(
                 "new indexes are built in the background; kho index list \(dataset.code) shows how far")
         }
