@@ -79,6 +79,7 @@ final class AdminConnection: ChannelInboundHandler {
                 return context.close(promise: nil)
             }
             caller = AdminCaller(name: peer.name, issuedAt: peer.notBefore)
+            caller?.isConnected = { [weak channel = context.channel] in channel?.isActive == true }
             guard service.mayConnect(peer.name, clusterName: clusterName) else {
                 service.refused(peer.name, remote: remote)
                 let isOfCluster = peer.name.cluster.utf8.elementsEqual(clusterName.utf8)

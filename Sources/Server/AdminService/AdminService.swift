@@ -116,6 +116,12 @@ struct AdminService: Sendable {
         }
     }
 
+    /// The same before a change. A caller who has left meanwhile may have decided otherwise at another node.
+    func barrier(_ stack: any AdministeredStack, for caller: AdminCaller) async throws(Failure) {
+        try await barrier(stack)
+        guard caller.isConnected() else { throw Failure(.cancelled) }
+    }
+
     /// Waits the same way where there is a quorum, and not for long where there is none: for what must work without.
     func barrierIfPossible(_ stack: any AdministeredStack) async {
         _ = await stack.replica.passesBarrier(within: .milliseconds(Self.barrierPatienceMilliseconds))

@@ -76,7 +76,7 @@ extension AdminService {
         _ changes: [CatalogueChange], isDryRun: Bool, _ caller: AdminCaller, terms: inout [Document]
     ) async throws(Failure) -> ChangeAnswer {
         let stack = try stack()
-        try await barrier(stack)
+        try await barrier(stack, for: caller)
         var plan = try plan(changes, isDryRun: isDryRun, caller, stack)
         try await ask(&plan, stack)
         var index: Int64?

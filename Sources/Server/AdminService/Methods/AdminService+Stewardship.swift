@@ -14,7 +14,7 @@ extension AdminService {
             throw Failure(.unsupported, "no such method: \(request.method)")
         }
         let stack = try stack()
-        try await barrier(stack)
+        try await barrier(stack, for: caller)
         let catalogue = try view(stack) { view throws(StoreError) in view.catalogue }
         let actor = StewardCaller(administrator: try administrator(caller, catalogue).id)
         switch await stack.stewards.answer(method, request.body, from: actor, terms: &terms) {

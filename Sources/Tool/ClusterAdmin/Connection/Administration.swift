@@ -69,9 +69,26 @@ package struct Administration: Sendable {
         try ContextWatch.admit(survey.sightings, isChange: method.changes)
         guard !isNarrowed else { return endpoints }
         if let failure = survey.failure(at: endpoints) { throw CommandError(failure) }
-        // The leader may be a member that the settings do not name.
-        let leaders = method.needsLeader ? survey.leaders : []
-        return leaders + survey.ordered(endpoints).filter { !leaders.contains($0) }
+        let ordered = survey.ordered(endpoints)
+        // These may be members that the settings do not name.
+        var preferred = method.needsLeader ? survey.leaders : []
+        if Self.catalogueMethods.contains(method), let first = ordered.first, let ahead = survey.member(aheadOf: first),
+            await isBehind(first)
+        {
+            preferred = [ahead]
+        }
+        return preferred + ordered.filter { !preferred.contains($0) }
+    }
+
+    /// What every member answers alike, once it has applied the whole log.
+    private static let catalogueMethods: [AdminMethod] = [
+        .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .stewardship, .accessExplain, .tokenCheck,
+    ]
+
+    /// Whether the node takes more than a second to catch up. After a large import, a storage node can take minutes.
+    private func isBehind(_ node: Endpoint) async -> Bool {
+        let answer = await ask(node, .catalogueList, ListRequest(kind: "agency"), within: min(.seconds(1), surveyLimit))
+        return if case .failure(.timedOut) = answer { true } else { false }
     }
 
     /// Calls a method at whichever node can answer, until the deadline. When no node with a quorum answered, the error says what each

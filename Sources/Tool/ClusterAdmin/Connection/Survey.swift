@@ -132,6 +132,19 @@ struct Survey: Sendable {
         return sightings.addresses(addresses, of: cluster(at: addresses)).sorted { turn($0) < turn($1) }
     }
 
+    /// The member of the same cluster that has applied most of the log, if that is more than the node at this address.
+    func member(aheadOf address: Endpoint) -> Endpoint? {
+        guard let own = try? status(at: address)?.get(), var most = own.replica?.appliedIndex else { return nil }
+        var best: Endpoint?
+        for case (let candidate, .success(let other)) in statuses where other.isSound && other.knowsLeader {
+            guard other.identity.place?.clusterID == own.identity.place?.clusterID,
+                let applied = other.replica?.appliedIndex, applied > most
+            else { continue }
+            (best, most) = (candidate, applied)
+        }
+        return best
+    }
+
     /// The addresses at which a node has answered as the leader.
     var leaders: [Endpoint] { statuses.filter { (try? $0.answer.get())?.isLeader == true }.map(\.address) }
 
