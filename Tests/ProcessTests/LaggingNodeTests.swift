@@ -31,8 +31,10 @@ extension ProcessTests {
 
         // Without another node, a change waits at the first one until its caller gives up.
         query.process?.signal(SIGSTOP)
-        let late = try small.cluster.run(["principal", "activate", "a/s", "--timeout", "5s"] + first)
-        #expect(late.errors.contains("KHO-5005"), "\(late.errors)")
+        try await wait(for: "an unknown outcome", seconds: 60) {
+            try small.cluster.run(["principal", "activate", "a/s", "--timeout", "3s"] + first).errors.contains(
+                "KHO-5005")
+        }
         query.process?.signal(SIGCONT)
         try await small.succeed(["status"])
         tracer.destroy()

@@ -87,7 +87,9 @@ struct UpdateFlow {
         let outdated = Fault(
             input: nil,
             text: visit.say("This page was out of date, and nothing was written. Check it again before you confirm"))
-        if let shown, shown.isOutdated { return try await check(file, view, shown.answers, outdated) }
+        if let shown, shown.isOutdated, data[all: "answer"].isEmpty {
+            return try await check(file, view, shown.answers, outdated)
+        }
         guard data["step"] == "commit" else { return try await check(file, view, data[all: "answer"]) }
         guard let shown, shown.id == data["check"],
             try await shown.holds(for: file, in: view.description, as: visit.caller)

@@ -5,6 +5,7 @@ import Console
 import Core
 import KhoClient
 import Localization
+import Synchronization
 
 /// The administration ports of a cluster, or of nodes that belong to none yet. Owned by one command.
 package struct Administration: Sendable {
@@ -72,10 +73,9 @@ package struct Administration: Sendable {
         let ordered = survey.ordered(endpoints)
         // These may be members that the settings do not name.
         var preferred = method.needsLeader ? survey.leaders : []
-        if Self.catalogueMethods.contains(method), let first = ordered.first, let ahead = survey.member(aheadOf: first),
-            await isBehind(first)
-        {
-            preferred = [ahead]
+        if Self.catalogueMethods.contains(method), let first = ordered.first {
+            let ahead = survey.members(aheadOf: first)
+            if !ahead.isEmpty, await isBehind(first, watch) { preferred = ahead }
         }
         return preferred + ordered.filter { !preferred.contains($0) }
     }
@@ -86,9 +86,12 @@ package struct Administration: Sendable {
     ]
 
     /// Whether the node takes more than a second to catch up. After a large import, a storage node can take minutes.
-    private func isBehind(_ node: Endpoint) async -> Bool {
+    private func isBehind(_ node: Endpoint, _ watch: ContextWatch) async -> Bool {
+        if watch.lagging.withLock({ $0.contains(node) }) { return true }
         let answer = await ask(node, .catalogueList, ListRequest(kind: "agency"), within: min(.seconds(1), surveyLimit))
-        return if case .failure(.timedOut) = answer { true } else { false }
+        guard case .failure = answer else { return false }
+        watch.lagging.withLock { _ = $0.insert(node) }
+        return true
     }
 
     /// Calls a method at whichever node can answer, until the deadline. When no node with a quorum answered, the error says what each

@@ -11,6 +11,8 @@ package final class ContextWatch: Sendable {
     /// What the context remembers; nil unless the addresses are a context's.
     package let memory: ClusterMemory?
     private let newest = Mutex<Survey?>(nil)
+    /// The nodes that were slow to catch up with the log, so that only one call waits to find that out.
+    let lagging: Mutex<Set<Endpoint>> = Mutex([])
 
     /// What this process has said, so that it says each thing once.
     private static let said = Mutex<Set<String>>([])

@@ -132,17 +132,18 @@ struct Survey: Sendable {
         return sightings.addresses(addresses, of: cluster(at: addresses)).sorted { turn($0) < turn($1) }
     }
 
-    /// The member of the same cluster that has applied most of the log, if that is more than the node at this address.
-    func member(aheadOf address: Endpoint) -> Endpoint? {
-        guard let own = try? status(at: address)?.get(), var most = own.replica?.appliedIndex else { return nil }
-        var best: Endpoint?
+    /// The members that can answer in place of this node and have applied more of the log, the furthest first.
+    func members(aheadOf address: Endpoint) -> [Endpoint] {
+        guard let own = try? status(at: address)?.get(), let applied = own.replica?.appliedIndex else { return [] }
+        var found: [(address: Endpoint, applied: Int64)] = []
         for case (let candidate, .success(let other)) in statuses where other.isSound && other.knowsLeader {
             guard other.identity.place?.clusterID == own.identity.place?.clusterID,
-                let applied = other.replica?.appliedIndex, applied > most
+                other.identity.newestLevel >= own.identity.newestLevel,
+                let replica = other.replica, replica.appliedIndex > applied, replica.fences?.fencedBy.isEmpty != false
             else { continue }
-            (best, most) = (candidate, applied)
+            found.append((candidate, replica.appliedIndex))
         }
-        return best
+        return found.sorted { $0.applied > $1.applied }.map(\.address)
     }
 
     /// The addresses at which a node has answered as the leader.
