@@ -19,6 +19,12 @@ extension ProcessTests {
         full.small.cluster.killAll()
         try full.small.cluster.startAll()
         try await full.apply("{kind: dataset, code: people, indexes: []}")
+        // The leader orders the steps that free the space, once it has applied its own backlog of the imports.
+        try await wait(for: "the leader's backlog", seconds: 600) {
+            let shown = try full.small.cluster.run(["status", "-o", "yaml"]).output
+            let applied = shown.matches(of: /appliedIndex: (\d+)/).compactMap { Int($0.1) }
+            return applied.count == 2 && applied[0] >= applied[1]
+        }
         try await full.small.succeed(["put", "people", "last", "a=x"], as: "owner")
     }
 
