@@ -8,7 +8,9 @@ import Records
 /// state and the same outcomes on every replica, however they are batched. Owned by the apply thread.
 final class Applier {
     /// The catalogue as of the last entry applied.
-    private(set) var catalogue: Catalogue
+    private(set) var catalogue: Catalogue { didSet { lastAdjusted = nil } }
+    /// The dataset whose figures were changed last. To ask the catalogue about it would copy that for each entry.
+    @exclusivity(unchecked) private var lastAdjusted: (dataset: DatasetID, isToldOf: Bool)?
     private(set) var state: AppliedState
     let databases: Databases
     /// The newest level whose entries are applied.
@@ -322,7 +324,8 @@ final class Applier {
         let place: Int = try position(ofFigures: dataset, transaction)
         let before: DatasetStatistics = figures[place].figures
         change(&figures[place].figures)
-        figures[place].figures.changedAt = catalogue.isToldOf(dataset) ? time : nil
+        if lastAdjusted?.dataset != dataset { lastAdjusted = (dataset, catalogue.isToldOf(dataset)) }
+        figures[place].figures.changedAt = lastAdjusted?.isToldOf == true ? time : nil
         guard before.shownDigest != nil, !figures[place].figures.hasRecords(of: before) else { return }
         let isSwept: Bool = try Sweep.read(dataset.rawValue, transaction, databases) == nil
         figures[place].figures.shownDigest = isSwept ? nil : entryStamp
