@@ -93,7 +93,7 @@ package struct Catalogue: Sendable {
         return low < objects.count && key(objects[low]) == id ? low : nil
     }
 
-    /// Whether the dataset's owner tells people about it. Asked for each write, so it copies nothing.
+    /// Whether the dataset's owner tells people about it.
     package func isToldOf(_ dataset: DatasetID) -> Bool {
         level.knowsAbout && Self.place(in: datasets, dataset, \.id).map { datasets[$0].told != nil } ?? false
     }
