@@ -52,8 +52,8 @@ import Testing
         #expect(try await clerk.upload(workbook, to: "xa").text.contains("undo a colleague"))
     }
 
-    @Test func aChangeWhileTheImportWaitsForItsTurnIsWarnedOf() async throws {
-        // The same configuration in this process, where the test can take all slots.
+    /// The same pages in this process, where a test can take all slots.
+    private func localPages() async throws -> (RunningService, Person, UploadSlots) {
         var configuration = try WebConfiguration.load("\(office.cluster.folder)/pages-\(clerk.port).toml")
         let ports = HeldPort.forGood(2)
         configuration.listen = Endpoint(host: "127.0.0.1", port: ports[0])
@@ -64,14 +64,38 @@ import Testing
             return StewardSite($0, $1, $2)
         }
         _ = try await service.start()
-        let person = Person(port: ports[0], token: try office.token("owner"))
+        return (service, Person(port: ports[0], token: try office.token("owner")), try #require(slots))
+    }
+
+    @Test func theSecondOfTwoWorkbooksWhoseTurnsComeTogetherIsWarnedOf() async throws {
+        let (service, person, slots) = try await localPages()
+        let first = try await person.get("/en/datasets/xa/records.xlsx").body
+        try office.load("xa", ["key,name", "yen-the,Yên Thế mới"])
+        let second = try await person.get("/en/datasets/xa/records.xlsx").body
+        let checks = [try await person.upload(first, to: "xa"), try await person.upload(second, to: "xa")]
+        for _ in 0..<Limits.webUploadsInWork { await slots.take() }
+        var path = ""
+        for check in checks { path = try #require(try await check.press("commit").page.header("Location")) }
+        // A workbook has its time to the second.
+        try await Task.sleep(for: .seconds(2))
+        for _ in 0..<Limits.webUploadsInWork { slots.giveBack() }
+
+        var again = try await person.open(path)
+        while again.page.header("Refresh") != nil { again = try await person.open(path) }
+        #expect(again.text.contains("nothing was written") && again.text.contains("undo a colleague"))
+        #expect(try await stored("xa")["yen-the"]?.first == "Yên Thế")
+        await service.stop()
+    }
+
+    @Test func aChangeWhileTheImportWaitsForItsTurnIsWarnedOf() async throws {
+        let (service, person, slots) = try await localPages()
         let check = try await person.upload(try await person.get("/en/datasets/xa/records.xlsx").body, to: "xa")
-        for _ in 0..<Limits.webUploadsInWork { await slots?.take() }
+        for _ in 0..<Limits.webUploadsInWork { await slots.take() }
         let path = try #require(try await check.press("commit").page.header("Location"))
         // The workbook has its time to the second.
         try await Task.sleep(for: .seconds(2))
         try office.load("xa", ["key,name", "yen-the,Yên Thế mới"])
-        slots?.giveBack()
+        slots.giveBack()
 
         var again = try await person.open(path)
         while again.page.header("Refresh") != nil { again = try await person.open(path) }

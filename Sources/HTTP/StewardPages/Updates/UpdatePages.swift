@@ -78,7 +78,7 @@ struct UpdatePages: Sendable {
     }
 
     var running: WebResponse {
-        let text = words.say("This goes on even if you close the page. The result will appear here.")
+        let text = words.say("Keep this page open: the result will appear here.")
         var response = page(words.say("The records are being written"), "<p role=\"status\">\(text)</p>")
         response.headers.add(name: "Refresh", value: "2; url=\(visit.link(path(of: id)))")
         return response

@@ -27,6 +27,8 @@ final class WaitingFiles: Sendable {
         let owner: Owner
         var phase: Phase
         var expiry: Task<Void, Never>?
+        /// Its last import, which may have ended.
+        var run: Task<Void, Never>?
 
         var isWaiting: Bool { if case .waiting = phase { true } else { false } }
         var isDone: Bool { if case .done = phase { true } else { false } }
@@ -67,12 +69,17 @@ final class WaitingFiles: Sendable {
     }
 
     /// Begins the import, unless that was done before. It goes on if the browser leaves.
+    ///
+    /// Imports into one dataset run one after another, so that each is checked against what the others wrote.
     func start(_ id: String, _ work: @escaping @Sendable () async -> Phase) {
-        change(id) { entry in
-            guard entry.isWaiting else { return }
-            entry.expiry?.cancel()
-            entry.phase = .running
-            Task {
+        entries.withLock { entries in
+            guard let index = entries.firstIndex(where: { $0.id == id && $0.isWaiting }) else { return }
+            let dataset = entries[index].owner.dataset
+            let earlier = entries.filter { $0.owner.dataset == dataset }.compactMap(\.run)
+            entries[index].expiry?.cancel()
+            entries[index].phase = .running
+            entries[index].run = Task {
+                for run in earlier { await run.value }
                 let next = await work()
                 change(id) { entry in
                     entry.phase = next
