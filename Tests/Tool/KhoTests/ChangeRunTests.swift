@@ -111,7 +111,7 @@ import Testing
         #expect(outcome.objects.map { $0.row["index"] } == [7, 7])
         #expect(outcome.objects.map { $0.row["place"] } == ["f.yaml:1", "f.yaml:2"])
         #expect(outcome.failure?.headline == "f.yaml:3: agency a2: code: no")
-        #expect(outcome.failure?.details == ["the 2 objects before it are applied"])
+        #expect(outcome.failure?.details == ["only 2 objects before it are applied"])
         #expect(outcome.failure?.status == .badData)
         await #expect(throws: CommandError.self) { try await node.run.preview(ObjectChangeTests.agencies(1)) }
     }

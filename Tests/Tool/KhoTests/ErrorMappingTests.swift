@@ -62,7 +62,7 @@ import Testing
             .node(WireError(.refused, path: "fields[2].kind", detail: "expected one of bool, int64; did you mean \"int64\"?")), target: "d.yaml:14")
         #expect(error.status == .badData)
         #expect(error.headline == "d.yaml:14: fields[2].kind: expected one of bool, int64; did you mean \"int64\"?")
-        #expect(error.after(2, of: 5).details == ["the 2 objects before it are applied"])
+        #expect(error.after(2, of: 5).details == ["only 2 objects before it are applied"])
         #expect(error.after(0, of: 1).details == [])
         #expect(error.after(0, of: 5).details == ["nothing was applied"])
         // Nobody knows whether it was.

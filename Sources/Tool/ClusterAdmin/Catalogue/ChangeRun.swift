@@ -180,7 +180,7 @@ extension CommandError {
         guard count > 1, number != ErrorCode.outcomeUnknown.rawValue else { return self }
         var error = self
         let before: Message =
-            "the \(ClusterStatus.counted(applied, "object")) before it \(words: applied == 1 ? "is" : "are") applied"
+            "only \(ClusterStatus.counted(applied, "object")) before it \(words: applied == 1 ? "is" : "are") applied"
         error.details.append(applied == 0 ? "nothing was applied" : before)
         return error
     }

@@ -32,7 +32,8 @@ struct DiffCommand: AsyncParsableCommand {
             throw CommandError.olderNodes("compare files with their catalogue")
         }
         if all { outcome.lines += try await WholeCatalogue(administration).lines(notNamedBy: changes) }
-        outcome.tellUncompared()
+        // Last, or a long table would scroll it away.
+        defer { outcome.tellUncompared() }
         outcome.tellWidened(by: changes)
         // Without a difference a timer sends no mail.
         if outcome.differs {

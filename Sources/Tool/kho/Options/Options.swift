@@ -77,7 +77,8 @@ extension OutputOptions {
     /// Prints what changes did, or would do.
     func print(_ outcome: ChangeOutcome, isDryRun: Bool = false) {
         for text in isDryRun ? outcome.warningsBesideLines : outcome.warnings { StandardStreams.warn(.relayed(text)) }
-        outcome.tellUncompared()
+        // Last, or a long table would scroll it away.
+        defer { outcome.tellUncompared() }
         guard output == .table else { return self.print(isDryRun ? outcome.planned : outcome.applied) }
         let colours = Terminal.current().coloursOutput
         StandardStreams.write(isDryRun ? outcome.plannedText(colours: colours) : outcome.appliedText(colours: colours))
