@@ -43,13 +43,20 @@ import Testing
         let workbook = try await clerk.get("/en/datasets/xa/records.xlsx").body
         let early = try await clerk.upload(workbook, to: "xa")
         #expect(!early.text.contains("undo a colleague"))
-        // The workbook has its time to the second.
-        try await Task.sleep(for: .seconds(2))
         try await clerk.upload(workbook, to: "xa").commit()
         let again = try await early.press("commit")
         #expect(again.text.contains("nothing was written") && again.text.contains("undo a colleague"))
         #expect(try await again.commit().fact("Rejected") == "0")
         #expect(try await clerk.upload(workbook, to: "xa").text.contains("undo a colleague"))
+    }
+
+    @Test func aChangeInTheSecondOfTheDownloadIsWarnedOf() async throws {
+        try await Task.sleep(for: .milliseconds(1_000 - WallClock.now() % 1_000))
+        let workbook = try await clerk.get("/en/datasets/xa/records.xlsx").body
+        try office.load("xa", ["key,name", "yen-the,Yên Thế mới"])
+        let check = try await clerk.upload(workbook, to: "xa")
+        #expect(check.text.contains("undo a colleague"))
+        try await check.commit()
     }
 
     /// The same pages in this process, where a test can take all slots.
@@ -76,8 +83,6 @@ import Testing
         for _ in 0..<Limits.webUploadsInWork { await slots.take() }
         var path = ""
         for check in checks { path = try #require(try await check.press("commit").page.header("Location")) }
-        // A workbook has its time to the second.
-        try await Task.sleep(for: .seconds(2))
         for _ in 0..<Limits.webUploadsInWork { slots.giveBack() }
 
         var again = try await person.open(path)
@@ -92,8 +97,6 @@ import Testing
         let check = try await person.upload(try await person.get("/en/datasets/xa/records.xlsx").body, to: "xa")
         for _ in 0..<Limits.webUploadsInWork { await slots.take() }
         let path = try #require(try await check.press("commit").page.header("Location"))
-        // The workbook has its time to the second.
-        try await Task.sleep(for: .seconds(2))
         try office.load("xa", ["key,name", "yen-the,Yên Thế mới"])
         slots.giveBack()
 

@@ -116,7 +116,7 @@ final class WorkbookRecords {
         }
         row(lines.count + 1, cells: 2) { row, texts in
             row.write(text: texts.number(of: "Thời điểm · Time (UTC+7)"), .header)
-            row.write(time: source.time - source.time % 1_000, &texts)
+            row.write(time: source.time, &texts)
         }
         if hasWithheld {
             row(lines.count + 2, cells: 2) { row, texts in

@@ -10,7 +10,7 @@ package struct WorkbookSource: Equatable, Sendable {
     package var owner: String
     /// An address of the licence's text.
     package var licence: String?
-    /// When the records were read, in milliseconds since 1970.
+    /// In milliseconds since 1970, before the first record was read: the workbook has every earlier change.
     package var time: Int64
     /// All fields that the reader sees: a title that could mean two of them is no column's name.
     package var fields: [FieldDefinition]

@@ -60,7 +60,7 @@ extension WebService {
                 ).disclosing(download.disclosure)
             }
         }
-        let format: RecordFormat = download.format(kind, isVietnamese: !isEnglish)
+        let format: RecordFormat = download.format(kind, begun: now, isVietnamese: !isEnglish)
         let stream = FileStream(format, download.columns, first: download.first, rest: download.rest)
         // A part of a workbook is of no use, and a browser discards that of any file. So an error should come as a status.
         if kind == .xlsx || isForPerson, request.method != .HEAD {
@@ -158,7 +158,7 @@ private struct FileDownload {
         return (batches.info?.policyIndex ?? view.policy, download)
     }
 
-    func format(_ kind: Route.FileKind, isVietnamese: Bool) -> RecordFormat {
+    func format(_ kind: Route.FileKind, begun: Int64, isVietnamese: Bool) -> RecordFormat {
         let dataset = view.description
         return switch kind {
         case .csv: .csv(dialect)
@@ -167,7 +167,7 @@ private struct FileDownload {
             .workbook(
                 WorkbookSource(
                     name: dataset.name, code: dataset.code, owner: dataset.owner, summary: dataset.summary,
-                    time: WallClock.now(), fields: dataset.schema.fields, keyTitle: dataset.keyTitle,
+                    time: begun, fields: dataset.schema.fields, keyTitle: dataset.keyTitle,
                     isVietnamese: isVietnamese))
         }
     }

@@ -11,7 +11,7 @@ struct SentFile: Sendable {
     let content: UploadedFile
     let removesOthers: Bool
 
-    /// The second in which it was downloaded, if it is one of Kho's workbooks.
+    /// When its download began, if it is one of Kho's workbooks.
     var downloadTime: Int64? { (try? Workbook(content.input()))?.exportTime }
 }
 
@@ -77,13 +77,12 @@ struct FileCheck: Sendable {
         async throws(Problem) -> (downloaded: Int64, changed: Int64)?
     {
         guard let downloaded = file.downloadTime else { return nil }
-        let next = downloaded + 1_000
-        if let last = dataset.summary?.figures?.changedAt { return last >= next ? (downloaded, last) : nil }
+        if let last = dataset.summary?.figures?.changedAt { return last >= downloaded ? (downloaded, last) : nil }
         // Only a dataset with a description keeps the time of its last change.
         do throws(KhoError) {
             let options = ReadOptions(fields: [], context: context)
             for try await record in caller.client.scan(dataset.id, Selection(), options) {
-                if let time = record.modifiedTime?.milliseconds, time >= next { return (downloaded, time) }
+                if let time = record.modifiedTime?.milliseconds, time >= downloaded { return (downloaded, time) }
             }
         } catch { throw caller.problem(error) }
         return nil
