@@ -51,6 +51,7 @@ import Testing
     }
 
     @Test func aChangeInTheSecondOfTheDownloadIsWarnedOf() async throws {
+        // Begins with a new second, so that download and change share it. The warning is due in any case.
         try await Task.sleep(for: .milliseconds(1_000 - WallClock.now() % 1_000))
         let workbook = try await clerk.get("/en/datasets/xa/records.xlsx").body
         try office.load("xa", ["key,name", "yen-the,Yên Thế mới"])
