@@ -1,4 +1,4 @@
-"""A cluster of real nodes on this machine, for the scripts of this folder."""
+"""A cluster of real nodes on this machine, for benchmarks and tests in Python."""
 
 import contextlib
 import http.client
@@ -16,7 +16,7 @@ WAIT_SECONDS_MAX = 600
 
 
 class Failure(Exception):
-    """Why a measurement cannot be made, and what to do about it."""
+    """Why a script cannot go on, and what to do about it."""
 
 
 def say(text: str) -> None:
@@ -42,34 +42,49 @@ PORTS = free_ports()
 
 
 class LocalCluster:
-    """The storage nodes n1, n2, … and q1 in `folder`, and the commands of their administrator and of a tester."""
+    """The storage nodes n1, n2, … and the query nodes q1, q2, … in `folder`, and the commands of their users."""
 
-    def __init__(self, programs: Path, folder: Path, voters: int, standbys: int = 0) -> None:
+    def __init__(self, programs: Path, folder: Path, voters: int, standbys: int = 0, query_nodes: int = 1) -> None:
         self.folder = folder
         storage = [f"n{number + 1}" for number in range(voters + standbys)]
-        self.voters, self.standbys, self.names = storage[:voters], storage[voters:], [*storage, "q1"]
+        self.voters, self.standbys = storage[:voters], storage[voters:]
+        self.query_nodes = [f"q{number + 1}" for number in range(query_nodes)]
+        self.names = storage + self.query_nodes
         # Further tables of a node's configuration.
         self.tables: dict[str, str] = {}
         # No context or variable of the user may lead a command to another cluster.
         self.environment = {name: value for name, value in os.environ.items() if not name.startswith("KHO_")}
         self.environment |= {"PATH": f"{programs}:{os.environ['PATH']}", "KHO_CONTEXT_FILE": f"{folder}/contexts.toml"}
+        self.environment["KHO_LANG"] = "en"
         self.listen = {n: {s: f"127.0.0.1:{next(PORTS)}" for s in ("peer", "admin", "metrics")} for n in self.names}
-        self.client = self.listen["q1"]["client"] = f"127.0.0.1:{next(PORTS)}"
+        for name in self.query_nodes:
+            self.listen[name]["client"] = f"127.0.0.1:{next(PORTS)}"
+        self.client = self.addresses("client", self.query_nodes)
         self.running: dict[str, subprocess.Popen[bytes]] = {}
 
-    def run(self, words: str, *more: str) -> str:
+    def addresses(self, service: str, names: list[str]) -> str:
+        return ",".join(self.listen[name][service] for name in names)
+
+    def run(self, words: str, *more: str, text: str = "") -> str:
+        """Runs a command with `text` as its input, and returns its output."""
         command = [*words.split(), *more]
-        done = subprocess.run(command, cwd=self.folder, env=self.environment, capture_output=True, text=True)
+        done = subprocess.run(command, input=text, cwd=self.folder, env=self.environment, capture_output=True, text=True)
         if done.returncode != 0:
             raise Failure(f"{' '.join(command)} ended with status {done.returncode}:\n{done.stdout}{done.stderr}")
         return done.stdout
 
+    def add_context(self, name: str, role: str, agency: str, system: str) -> None:
+        self.run(f"kho cert client --role {role} --agency {agency} --system {system} --name {name}")
+        voters = self.addresses("admin", self.voters)
+        self.run(f"kho context add {name} --endpoints {self.client} --admin-endpoints {voters} {tls(name)}")
+
     def form(self) -> None:
+        """Starts the nodes of an empty cluster, whose administrator has the context `admin`."""
         self.run("kho cert ca --cluster bench")
-        self.run("kho cert client --role administrator --agency operations --system admin --name admin")
+        self.add_context("admin", "administrator", "operations", "admin")
         self.run("kho node backup-key backup.key")
         for name in self.names:
-            role = "query" if name == "q1" else "storage"
+            role = "query" if name in self.query_nodes else "storage"
             self.run(f"kho cert node --name {name} --host 127.0.0.1")
             lines = [f'role = "{role}"', f'name = "{name}"', f'data = "{name}/data"', "[listen]"]
             lines += [f'{service} = "{address}"' for service, address in self.listen[name].items()]
@@ -78,11 +93,14 @@ class LocalCluster:
             (self.folder / f"{name}.toml").write_text("\n".join(lines))
             self.start(name)
             self.wait(name, "/livez")
-        voters = ",".join(self.listen[name]["admin"] for name in self.voters)
-        self.run(f"kho context add admin --admin-endpoints {voters} {tls('admin')}")
-        self.run(f"kho init --nodes {voters} --query {self.listen['q1']['admin']}")
+        voters, others = self.addresses("admin", self.voters), self.addresses("admin", self.query_nodes)
+        self.run(f"kho init --nodes {voters} --query {others}")
         for name in self.standbys:
             self.run(f"kho member add --learner {self.listen[name]['admin']}")
+
+    def form_for_bench(self) -> None:
+        """A cluster with read leases and the datasets of kho-bench, whose owner has the context `owner`."""
+        self.form()
         self.run("kho cluster configure --read-mode lease")
         self.run("kho-bench prepare --out bench")
         self.run("sh bench/administrator.sh certificates")

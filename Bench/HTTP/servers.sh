@@ -1,35 +1,13 @@
 # Starts everything that `compare` measures in a folder of its own, which is removed at the end.
 # shellcheck shell=bash
 : "${here:?}" "${records:?}" "${only:?}"
-work=$(mktemp -d /tmp/kho-http-compare.XXXXXX)
-chmod 711 "$work"
+scratch=$(mktemp -d /tmp/kho-http-compare.XXXXXX)
+chmod 711 "$scratch"
 ulimit -n 4096
-declare -A pid
+source "$here/../../Tests/Support/cluster.sh"
+trap tear_down EXIT
 
 say() { printf '== %s\n' "$*" >&2; }
-
-# serve NAME PROGRAM…
-serve() {
-    "${@:2}" >"$work/$1.log" 2>&1 &
-    pid[$1]=$!
-}
-
-stop() {
-    kill "${pid[@]}" 2>/dev/null || true
-    wait
-    rm -rf "$work"
-}
-trap stop EXIT
-
-wait_until() {
-    for _ in {1..300}; do
-        "$@" >"$work/last" 2>&1 && return
-        sleep 0.2
-    done
-    echo "$0: not within a minute: $*" >&2
-    tail -n 3 "$work/last" "$work"/*.log >&2
-    return 1
-}
 
 say "programs"
 as_postgres=() as_root=(sudo)
@@ -50,7 +28,7 @@ if [ -z "$programs" ]; then
     programs=$PWD/.build-release/release
 fi
 export PATH="$programs:$PATH"
-cd "$work" || exit
+cd "$scratch" || exit
 
 say "$records records, and 64 systems with a token each"
 awk -v "count=$records" -f "$here/records.awk" >records.csv
@@ -64,11 +42,11 @@ echo "X-JWT-Assertion: $(token all)" >all.header
 say "PostgreSQL and the peer"
 install -d -m 700 ${as_postgres:+-o postgres} database
 postgres=/usr/lib/postgresql/15/bin
-"${as_postgres[@]}" $postgres/initdb -D "$work/database" -A trust -U postgres --no-locale -E UTF8 --no-sync >/dev/null
-serve postgres "${as_postgres[@]}" $postgres/postgres -D "$work/database" -p 7590 -k '' \
+"${as_postgres[@]}" $postgres/initdb -D "$scratch/database" -A trust -U postgres --no-locale -E UTF8 --no-sync >/dev/null
+serve postgres "${as_postgres[@]}" $postgres/postgres -D "$scratch/database" -p 7590 -k '' \
     -c listen_addresses=127.0.0.1 -c shared_buffers=3GB -c max_wal_size=2GB -c checkpoint_timeout=1h
 psql=(psql -qX -h 127.0.0.1 -p 7590 -U postgres -v ON_ERROR_STOP=1)
-wait_until "${psql[@]}" -c 'SELECT'
+until_done "${psql[@]}" -c 'SELECT'
 "${psql[@]}" -f "$here/schema.sql" -c '\copy business FROM records.csv CSV HEADER' -c 'VACUUM ANALYZE'
 printf -v jars '/usr/share/java/%s.jar:' jetty9-{server,servlet,http,io,util,util-ajax,security} servlet-api HikariCP \
     postgresql slf4j-{api,nop}
@@ -77,20 +55,10 @@ serve peer java -Xmx256m -XX:+UseParallelGC -cp "$jars:classes" Peer \
     7591 jdbc:postgresql://127.0.0.1:7590/postgres bus.pub
 
 say "Kho and kho-http"
-# Beside a cluster that was formed by hand from the example.
-for node in n1 n2 n3 q1; do sed 's/:74/:75/' "$here/../../Cluster/Example/$node.toml" >$node.toml; done
-{
-    kho cert ca --cluster bench
-    for node in n1 n2 n3 q1; do kho cert node --name $node --host 127.0.0.1; done
-    kho cert client --role administrator --agency operations --system admin --name admin
-    kho cert client --role gateway --agency province --system http --name http
-    kho cert client --role consumer --agency province --system all --name all
-} 2>cert.log
-for node in n1 n2 n3 q1; do serve $node khod --config $node.toml; done
-nodes=127.0.0.1:7502,127.0.0.1:7512,127.0.0.1:7522
-admin=(--cert certificates/admin.crt --cert-key certificates/admin.key --ca certificates/ca.crt)
-owner=(--cert certificates/all.crt --cert-key certificates/all.key --ca certificates/ca.crt)
-wait_until kho init --nodes $nodes --query 127.0.0.1:7532 "${admin[@]}"
+prepare bench 7500 n1 n2 n3 q1
+party http gateway province http
+party all consumer province all
+form n1 n2 n3 q1
 {
     cat "$here/catalogue.yaml"
     sed 's/^/      /' bus.pub
@@ -103,46 +71,33 @@ wait_until kho init --nodes $nodes --query 127.0.0.1:7532 "${admin[@]}"
         printf 'fields: [{name: name, kind: string, sensitivity: public}]}\n'
     done
 } >catalogue.yaml
-kho apply -f catalogue.yaml --admin-endpoints $nodes "${admin[@]}" >/dev/null
-kho import business --file records.csv --endpoints 127.0.0.1:7530 "${owner[@]}" >&2
+must kho apply -f catalogue.yaml
+kho import business --file records.csv --context all >&2
 
 # gateway NAME PORT [TOML]
 gateway() {
-    cat >"$1.toml" <<END
-nodes = ["127.0.0.1:7530"]
-url = "http://127.0.0.1:$2"
-[tls]
-certificate = "certificates/http.crt"
-key = "certificates/http.key"
-ca = "certificates/ca.crt"
-[listen]
-address = "127.0.0.1:$2"
-monitor = "127.0.0.1:$(($2 + 1))"
-[log]
-requests = false
-${3:-}
-END
+    configure_http "$1" "$2" "http://127.0.0.1:$2" http '[log]' 'requests = false' "${3:-}"
     serve "$1" kho-http --config "$1.toml"
 }
 gateway kho 7592 $'[tokens]\nheader = "X-JWT-Assertion"'
 [ -z "${before:-}" ] || PATH="$before:$PATH" gateway before 7597 $'[tokens]\nheader = "X-JWT-Assertion"'
 for side in 7591 7592 ${before:+7597}; do
-    wait_until curl -sSf -H @first.header "http://127.0.0.1:$side/v1/datasets/business/records/1000000000"
+    until_done curl -sSf -H @first.header "http://127.0.0.1:$side/v1/datasets/business/records/1000000000"
 done
 [[ $only == *page* ]] || return 0
 
 say "open data, and nginx with its first page"
 gateway open 7594
 mkdir site
-wait_until curl -sSf -o site/index.html http://127.0.0.1:7594/
+until_done curl -sSf -o site/index.html http://127.0.0.1:7594/
 cat >nginx.conf <<END
 daemon off; pid nginx.pid; worker_processes auto;
 events {}
 http {
     access_log off; sendfile on; tcp_nopush on; types { text/html html; }
     client_body_temp_path t; proxy_temp_path t; fastcgi_temp_path t; uwsgi_temp_path t; scgi_temp_path t;
-    server { listen 127.0.0.1:7596; root $work/site; }
+    server { listen 127.0.0.1:7596; root $scratch/site; }
 }
 END
-serve nginx nginx -p "$work" -e stderr -c "$work/nginx.conf"
-wait_until curl -sSf http://127.0.0.1:7596/
+serve nginx nginx -p "$scratch" -e stderr -c "$scratch/nginx.conf"
+until_done curl -sSf http://127.0.0.1:7596/

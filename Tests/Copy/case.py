@@ -42,7 +42,7 @@ class Case(unittest.TestCase):
         self.cluster, self.code = self.make_cluster(), f"d{next(_numbers)}"
         self.database = self.make_database(self.code)
         self.addCleanup(lambda: self.database.connection.close())
-        self.owner, self.reader = (self.enterContext(self.cluster.client(name)) for name in ("owner", "reader"))
+        self.owner, self.reader = (self.enterContext(self.cluster.connect(name)) for name in ("owner", "reader"))
         self.log = self.cluster.folder / f"{self.code}.log"
         self.fields = [field(kind, kind) for kind in VALUES]
         self.define(changes=True)

@@ -4,14 +4,11 @@ import atexit
 import datetime
 import decimal
 import functools
-import glob
 import json
-import os
-import shutil
 import sqlite3
-import subprocess
 
 from cluster import folder
+from local_postgres import LocalPostgres
 
 
 class Reader:
@@ -61,16 +58,8 @@ class PostgreSQLReader(Reader):
 @functools.cache
 def server() -> str:
     """Starts Debian's PostgreSQL on a socket in a private folder, and returns its URL."""
-    data, programs = folder(), max(glob.glob("/usr/lib/postgresql/*/bin"))
-    user = "postgres" if os.getuid() == 0 else None
-    if user:
-        shutil.chown(data, user)
-
-    def run(program: str, *words: str) -> None:
-        command = [f"{programs}/{program}", "-D", data, *words]
-        subprocess.run(command, user=user, cwd=data, check=True, stdout=subprocess.DEVNULL)
-
-    run("initdb", "--no-sync", "--auth=trust", "--username=test", "--encoding=UTF8", "--locale=C")
-    run("pg_ctl", "start", "-l", "log", "-o", f"-F -h '' -k {data} -c timezone=UTC")
-    atexit.register(run, "pg_ctl", "stop", "-m", "immediate")
-    return f"postgresql://test@{str(data).replace('/', '%2F')}"
+    data = folder()
+    postgres = LocalPostgres(data, host=str(data))
+    atexit.register(postgres.stop)
+    postgres.start({"fsync": "off", "timezone": "UTC"})
+    return postgres.url

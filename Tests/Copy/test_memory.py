@@ -17,7 +17,7 @@ class Memory(Case):
         return int(self.log.read_text().split()[-1])
 
     def test_a_million_records_need_no_more_than_a_hundred_thousand(self):
-        self.addCleanup(self.cluster.stop)
+        self.addCleanup(self.cluster.kill)
         self.fill(range(6, 100_000))
         small = {each: self.peak_kib(each, 100_000) for each in (SQLiteReader, PostgreSQLReader)}
         self.fill(range(100_000, 1_000_000))

@@ -110,9 +110,9 @@ class SQLite(Case):
             self.process = self.follow()
 
     def kill_node(self):
-        names = self.random.sample(list(self.cluster.admin), self.random.randint(1, 3))
-        self.cluster.stop(*names)
-        self.cluster.start(*names)
+        names = self.random.sample(self.cluster.names, self.random.randint(1, 3))
+        self.cluster.kill(*names)
+        self.cluster.revive(*names)
 
 
 class PostgreSQL(SQLite):

@@ -12,7 +12,7 @@ def register_gateway(cluster):
     """Adds the context `bus`, and returns the public key of its tokens."""
     cluster.kho("cert client --role gateway --agency owner --system bus --name bus")
     cluster.kho(
-        f"context add bus --endpoints {cluster.endpoints['q1']} --ca certificates/ca.crt "
+        f"context add bus --endpoints {cluster.listen['q1']['client']} --ca certificates/ca.crt "
         "--cert certificates/bus.crt --key certificates/bus.key"
     )
     cluster.apply({"kind": "principal", "agency": "owner", "code": "bus", "role": "gateway"})
@@ -56,7 +56,7 @@ class Tokens(Case):
         process = self.start("--follow", "--interval", "1", *self.options)
         until(lambda: "is whole" in self.log.read_text())
         self.issue("b", "owner/main")
-        self.assertEqual((process.wait(120), self.progress()["principal"]), (78, "test/consumer/reader/main"))
+        self.assertEqual((process.wait(120), self.progress()["principal"]), (78, "bench/consumer/reader/main"))
 
     def test_a_gateway_without_a_token_is_refused(self):
         register_gateway(self.cluster)
