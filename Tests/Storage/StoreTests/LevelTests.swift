@@ -1,9 +1,9 @@
-import Catalogue
 import Core
 import Cryptography
 import Records
 import Testing
 
+@testable import Catalogue
 @testable import Store
 
 /// What a level means stays as it was released, and a build that does not know a level leaves its state alone.
@@ -52,6 +52,13 @@ import Testing
                     state: "9f955182bde84cad42c44b59d339d435070a7d8cc8f3e9eaa65b290ded7b0072",
                     answers: "635d85b8f9615023d7cc5a32ab9491ab809c58816af8a731e14fa2c20640ffe1")
             ),
+            (
+                .five,
+                .init(
+                    log: "5910370a6cb0949abefe66211d708d827e854264543705e498b5018aa976d847",
+                    state: "0e167a86aa5d46939cec7df45d2d0448482c62048e6c42831b9221de8e21a49e",
+                    answers: "635d85b8f9615023d7cc5a32ab9491ab809c58816af8a731e14fa2c20640ffe1")
+            ),
         ]
         for (level, digests) in released {
             let made = try FixedLog.digests(of: FixedLog(count: 10_000, level: level).entries, in: try Fixture().store)
@@ -71,6 +78,24 @@ import Testing
         #expect(made.log == "aac6db7379385e79b9f0f375412b49fe76f24c4020b7386969258d714e8c2693")
         #expect(made.state == "94398670937fd9b568e79723b0d915662cf669ffb8ac3bc219d7e7fea8aa7cb2")
         #expect(made.answers == "179ce8d1f88eeb50721a4d289a0febc0ab18d2916b13391c7b5d640cfbfaf783")
+    }
+
+    @Test func whatLevel5AddedMakesWhatItMade() throws {
+        let made = try digests(of: FixedLogOfLevel5(count: 2_000).entries.prefix(2_000))
+        #expect(made.log == "7010923dabfe7b1dd8fef836f22312e1900e75d9b5d008596edaa8135ba6f651")
+        #expect(made.state == "c80f3adb468e2b1009279c35aa6c55b2beeaaf92508587a5e8ba1461e33e40cf")
+        #expect(made.answers == "c1af770c7c50c2590f5b9931daea16379307e8b6a82aef0ec7a6041d69971f79")
+    }
+
+    @Test func theLogOfLevel5UsesWhatThatLevelAdded() throws {
+        let world = try Fixture()
+        _ = try FixedLog.digests(of: FixedLogOfLevel5(count: 2_000).entries, in: world.store)
+        let catalogue = try world.catalogue
+        let agreements = (0..<25).compactMap { catalogue.agreement(code: "e\($0)") }
+        #expect(agreements.count { $0.extended != nil } >= 5)
+        #expect(agreements.contains { $0.shortening == .yes })
+        #expect(agreements.contains { $0.shortening == .possibly })
+        #expect(catalogue.index(9) != nil)
     }
 
     /// The state is hashed every 250 entries, since later entries drop indexes, end pauses and remove changes.
