@@ -1,13 +1,18 @@
 // swift-tools-version: 6.2
 import PackageDescription
 
-// The project's scripts set these variables. A package that depends on `KhoClient` sets none.
+// These variables change a build. A package that depends on `KhoClient` needs none.
 //
-//   KHO_PINNED=1            takes exactly the library versions below (docs/internals/dependencies.md says why)
+//   KHO_PINNED=0            allows later versions of the libraries in a checkout too
 //   KHO_STRICT=1            makes warnings errors
 //   KHO_PROGRAMS=kho,khod   builds only these programs,
 //   KHO_TESTS=CoreTests     only these tests, or both, with what they use
-let isPinned: Bool = Context.environment["KHO_PINNED"] == "1"
+
+/// SwiftPM reads a dependency's manifest first from its repository, as "/", and then from its folder `checkouts`.
+let isDependency: Bool =
+    Context.packageDirectory == "/" || Context.packageDirectory.split(separator: "/").dropLast().last == "checkouts"
+/// Whether exactly the library versions below are taken; docs/internals/dependencies.md says why.
+let isPinned: Bool = Context.environment["KHO_PINNED"].map { $0 == "1" } ?? !isDependency
 let isStrict: Bool = Context.environment["KHO_STRICT"] == "1"
 let chosen: [String] = ["KHO_PROGRAMS", "KHO_TESTS"].flatMap {
     (Context.environment[$0] ?? "").split(separator: ",").map(String.init)
@@ -39,7 +44,7 @@ let strict: [SwiftSetting] = [.strictMemorySafety()]
 /// For code that serves no record, and only waits for nodes and people. It compiles in a third of the time.
 let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Xfrontend", "-Onone"])]
 /// For code whose speed saves the tests less time than it costs the compiler.
-/// Tests/build optimizes what has neither setting.
+/// `Tests/build --optimized` optimizes what has neither setting.
 let unoptimizedInTests: [SwiftSetting] = [.unsafeFlags(["-Xfrontend", "-Onone"], .when(configuration: .debug))]
 
 /// The product, layer by layer from the top. A module imports only modules below it; Tests/TidyTests checks this.
@@ -72,7 +77,7 @@ let product: [Target] = [
         "Sources/Tool/Deploy",
         uses: [
             "Recovery", "ClusterAdmin", "Authority", "Console", "Localization", "NodeFiles", "Admission", "Replay",
-            "Backup", "AdminWire", "Records", "Configuration", "Cryptography", "JSON", "Core",
+            "Backup", "AdminWire", "Records", "Configuration", "Cryptography", "JSON", "Core", "Resources",
         ], settings: unoptimized),
     module(
         "Sources/Tool/Inquiries",
@@ -235,7 +240,7 @@ let product: [Target] = [
     module("Sources/Base/JSON", uses: ["Core"]),
     module("Sources/Base/Threads", uses: ["Core", "CKhoPlatform"]),
     module("Sources/Base/Core", uses: ["CKhoPlatform"]),
-    cModule("Sources/Base/Resources", exclude: ["administrative-units.csv", "ATTRIBUTION.md", "vi.po"]),
+    cModule("Sources/Base/Resources", exclude: ["administrative-units.csv", "ATTRIBUTION.md", "machine.sh", "vi.po"]),
     cModule("Sources/Base/CKhoPlatform"),
     systemLibrary("Sources/Base/CEpoll"),
     systemLibrary("Sources/Base/CStatx"),
@@ -325,6 +330,7 @@ let tools: [Target] = [
         "Tests/Support/TestTLS", uses: ["Wire", "Transport", "Core", "TestSupport", nio, tls], settings: unoptimized),
     module("Tests/Support/TestSupport", uses: ["Core", "CZlib"]),
     module("Tests/Support/TestSeed", uses: ["Core"]),
+    module("Tests/Support/TestTraits"),
 ]
 
 let testTargets: [Target] = [
@@ -364,7 +370,7 @@ let testTargets: [Target] = [
             "StewardPages", "HTTPGateway", "Inference", "Tabular", "Stewardship", "Gate", "Reads", "Peers", "Admission",
             "Replica", "Raft", "Archive", "Backup", "Disclosures", "SegmentLog", "Store", "LMDB", "AdminWire", "Wire",
             "Tokens", "Access", "Catalogue", "Records", "Configuration", "Cryptography", "JSON", "Core", "Checks",
-        ], exclude: ["README.md", "run", "Driver", "StandIns", "Cases"]),
+        ], exclude: ["README.md", "run", "Driver", "Cases"]),
 
     // Tool.
     tests(
@@ -541,6 +547,17 @@ let package = Package(
     targets: product + tools + testTargets
 )
 
+// Tests/Fuzz/run builds the targets of FuzzTests as a program, whose `main` is libFuzzer's. Only Kho's own code guides it.
+if chosen == ["kho-fuzz"], let replay = package.targets.first(where: { $0.name == "FuzzTests" }) {
+    let fuzzer = ["-sanitize=fuzzer,address"]
+    package.targets.append(
+        .executableTarget(
+            name: "kho-fuzz", dependencies: replay.dependencies.dropLast(), path: replay.path,
+            exclude: ["README.md", "run", "Cases", "ReplayTests.swift"], swiftSettings: common,
+            linkerSettings: [.unsafeFlags(fuzzer)]))
+    for target in package.targets { target.swiftSettings?.append(.unsafeFlags(fuzzer + ["-O"])) }
+}
+
 // `swift build` takes one `--product` or builds all, and `--build-tests` builds every test. So the rest is left out here.
 if !chosen.isEmpty {
     var needed: Set<String> = []
@@ -587,8 +604,8 @@ func tests(
     packageAccess: Bool = true
 ) -> Target {
     .testTarget(
-        name: name ?? folderName(path), dependencies: uses, path: path, exclude: exclude, packageAccess: packageAccess,
-        swiftSettings: common + unoptimized)
+        name: name ?? folderName(path), dependencies: uses + ["TestTraits"], path: path, exclude: exclude,
+        packageAccess: packageAccess, swiftSettings: common + unoptimized)
 }
 
 func cModule(_ path: String, uses: [Target.Dependency] = [], exclude: [String] = []) -> Target {

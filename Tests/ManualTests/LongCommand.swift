@@ -42,12 +42,12 @@ struct LongCommand {
         .read(
             "Cluster/build kho khod kho-http kho-steps kho-sim kho-search kho-crash kho-scenario kho-check",
             since: release),
-        .choosing("ShortenedTests", after: "KHO_TESTS=CoreTests "),
+        .choosing("ShortenedTests"),
         .choosing("'aClockThatIsBehind|anUnknownKeyIsAnAlarm'", after: "KHO_SLOW_ALARMS=1 "),
         .read("Cluster/build kho khod", since: release),
         .choosing(
             "importsFill",
-            after: "KHO_FULL_MIB=2048 KHO_TESTED_BIN=$PWD/.build-release/release KHO_TESTS=ProcessTests "),
+            after: "KHO_FULL_MIB=2048 KHO_TESTED_BIN=$PWD/.build-release/release "),
         .choosing("RandomApprovalTests", after: "KHO_APPROVALS=1000 "),
         .choosing("ReferenceTests"),
         .choosing("NonInterferenceTests"),
@@ -141,7 +141,8 @@ struct LongCommand {
             since: "\(records); redis is not on every machine"),
         .shortened(
             "kho-bench compare --target kho --before DIR --rounds 20 --seconds 1",
-            to: "kho-bench compare --target kho --before .build/debug --shapes 1x1 --rounds 1 \(few)", since: records),
+            to: "kho-bench compare --target kho --before .build-tests/debug --shapes 1x1 --rounds 1 \(few)",
+            since: records),
         .shortened(
             "kho-bench calibrate", to: "kho-bench calibrate --shapes 1x1,4x4 --rounds 1 \(few)",
             since: "its fifteen runs take nearly two minutes"),
@@ -166,7 +167,7 @@ struct LongCommand {
             done
             """,
             to: """
-                ln -s .build/debug A && ln -s .build/debug B
+                ln -s .build-tests/debug A && ln -s .build-tests/debug B
                 for round in 1 2; do
                     A/kho-bench compare --target null --shapes 1x1 --rounds 1 --out .build-bench/A/$round \(few)
                     B/kho-bench compare --target null --shapes 1x1 --rounds 1 --out .build-bench/B/$round \(few)

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Runs the stages of Tests/run side by side, and reports their times and failures. The caller defines `stage NAME`.
-logs=.build/logs
+logs=.build-tests/logs
 # The process groups of the lanes.
 lanes=()
 
@@ -13,9 +13,9 @@ die() {
 }
 
 begin_stages() {
-    mkdir -p .build
-    exec 9>.build/run.lock
-    flock -n 9 || die 75 "another run uses .build" "wait until it has ended"
+    mkdir -p .build-tests
+    exec 9>.build-tests/run.lock
+    flock -n 9 || die 75 "another run uses .build-tests" "wait until it has ended"
     rm -rf $logs
     mkdir $logs
     trap 'kill -- "${lanes[@]/#/-}" 2>/dev/null || true' EXIT
@@ -66,6 +66,9 @@ tests_run() {
     for log in "$logs"/*.log; do grep -aoE 'Test run with [0-9]+' "$log" | tail -n 1 || true; done |
         awk '{ sum += $4 } END { print sum + 0 }'
 }
+
+# Prints how many of them a trait has left out.
+tests_skipped() { cat "$logs"/*.log | grep -acE ' Test \w+\(.*\) skipped' || true; }
 
 # Waits for all stages and prints the report. Fails unless each has passed.
 end_stages() {

@@ -20,7 +20,7 @@ import Testing
         #expect(manifest.contains(#".library(name: "KhoClient", targets: ["KhoClient"])"#))
         #expect(Set(modules.map(\.name)).isSuperset(of: ["Wire", "Transport", "Records", "Core", "CKhoPlatform"]))
         for line in manifest.split(separator: "\n") where line.contains(/unsafeFlags|linkedLibrary/) {
-            #expect(line.hasPrefix("let unoptimized"))
+            #expect(line.hasPrefix("let unoptimized") || line.contains(".unsafeFlags(fuzzer"))
         }
         for module in modules { #expect(!module.text.contains(/unoptimized|pkgConfig/), "\(module.name)") }
     }

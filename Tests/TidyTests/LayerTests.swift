@@ -48,7 +48,7 @@ import Testing
         "CZlib": ["Compression"],
         "CEpoll": ["ServerSockets"],
         "COpenSSL": ["Cryptography"],
-        "Resources": ["DemoData", "Localization"],
+        "Resources": ["DemoData", "Deploy", "Localization"],
         "Yams": ["Console"],
         "ArgumentParser": ["kho", "khod", "kho-http"],
         "NIOHTTP1": ["StewardPages", "HTTPGateway", "Node"],

@@ -1,4 +1,5 @@
 import Foundation
+import TestTraits
 import Testing
 
 /// `Cluster/verify` counts what it has run, and goes on where it stopped. Its programs are scripts here, which say what the true ones say.
@@ -70,7 +71,7 @@ import Testing
         try run(["Cluster/verify", "--table", "--ledger", ledger.path, "--source", source], in: Checkout.shared.root.path)
     }
 
-    @Test func whatStandsTwiceCountsOnceAndOtherSourcesApart() throws {
+    @Test(.slow) func whatStandsTwiceCountsOnceAndOtherSourcesApart() throws {
         let ledger = try Folder()
         try ledger.write(
             "sim.jsonl",
@@ -92,7 +93,7 @@ import Testing
         #expect(text.contains(/machine +with 4\n/))
     }
 
-    @Test func aFindingIsOfItsSourceAndNoSecondRunHidesIt() throws {
+    @Test(.slow) func aFindingIsOfItsSourceAndNoSecondRunHidesIt() throws {
         let ledger = try Folder()
         try ledger.write("sim.jsonl", sim(first: 1, jobs: 2, source: "a1") + sim(first: 1, jobs: 2, source: "b2") + sim(first: 1, jobs: 4, source: "b2", status: 1))
         #expect(try table(ledger, "a1").status == 0)
@@ -146,7 +147,7 @@ import Testing
         }
     }
 
-    @Test func theLongFormGoesOnWhereItStopped() throws {
+    @Test(.slow) func theLongFormGoesOnWhereItStopped() throws {
         let folder = try checkout()
         let first = try run(["Cluster/verify", "--long", "--only", "search"], in: folder.path)
         #expect(first.status == 0, "\(first.text)")
@@ -179,7 +180,7 @@ import Testing
         }
     }
 
-    @Test func theLongFormSimulatesEachFeatureAndDemandsIt() throws {
+    @Test(.slow) func theLongFormSimulatesEachFeatureAndDemandsIt() throws {
         let folder = try checkout()
         let source = try #require(try run(["Cluster/verify", "--table"], in: folder.path).text.firstMatch(of: /source (\S+)/)).1
         let groups = sim(first: 1, jobs: 2, source: String(source), seeds: 97_000).replacing("--jobs", with: "--groups --jobs")
@@ -206,7 +207,7 @@ import Testing
         #expect(asked(folder, "--release") == ["old"])
     }
 
-    @Test func machinesHaveSeedsOfTheirOwn() throws {
+    @Test(.slow) func machinesHaveSeedsOfTheirOwn() throws {
         let folder = try checkout()
         for machine in ["0", "3"] {
             let ran = try run(["Cluster/verify", "--only", "sim", "--machine", machine, "--ledger", ".build-release/of-\(machine)"], in: folder.path)
@@ -215,7 +216,7 @@ import Testing
         #expect(asked(folder, "--first") == ["1", "1001", "3000001", "3001001"])
     }
 
-    @Test func fewerSeedsThanWereAskedForAreAFinding() throws {
+    @Test(.slow) func fewerSeedsThanWereAskedForAreAFinding() throws {
         let folder = try checkout()
         let ran = try run(["Cluster/verify", "--only", "sim"], in: folder.path, ["LACKING": "1"])
         #expect(ran.status == 2, "\(ran.text)")

@@ -1,3 +1,4 @@
+import TestTraits
 import Testing
 
 @testable import Localization
@@ -49,7 +50,7 @@ import Testing
             + "; kho cert renew",
     ]
 
-    @Test(arguments: findings) func joinedFindingsAreTranslatedEachByItself(_ first: String) throws {
+    @Test(.slow, arguments: findings) func joinedFindingsAreTranslatedEachByItself(_ first: String) throws {
         func alone(_ text: String) throws -> String { try #require(Vietnamese.cell(text)) }
         for parts in Self.findings.map({ [first, $0] }) + [[first] + Self.findings] {
             #expect(try alone(parts.joined(separator: "; ")) == parts.map(alone).joined(separator: "; "))

@@ -2,6 +2,7 @@ import Core
 import Foundation
 import Records
 import Tabular
+import TestTraits
 import Testing
 
 @testable import Localization
@@ -24,7 +25,7 @@ import Testing
     }
 
     /// gettext refuses a sentence that is there twice, and counts the entries that Kho must have read.
-    @Test func everySentenceHasOneTranslation() throws {
+    @Test(.needs("gettext")) func everySentenceHasOneTranslation() throws {
         let msgfmt = Process(), output = Pipe()
         msgfmt.executableURL = URL(filePath: "/usr/bin/env")
         msgfmt.arguments = ["LC_ALL=C", "msgfmt", "--check", "--statistics", "-o", "/dev/null", Sources.translations]
@@ -49,7 +50,7 @@ import Testing
     }
 
     /// Filled with values, each sentence has its own translation and not that of another one.
-    @Test func noPatternHidesAnother() {
+    @Test(.slow) func noPatternHidesAnother() {
         for (table, pairs) in [(Vietnamese.sentences, sentences), (Vietnamese.words, words)] {
             for pair in pairs {
                 var english = pair.english, vietnamese = pair.vietnamese

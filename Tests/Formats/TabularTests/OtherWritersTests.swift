@@ -1,6 +1,7 @@
 import Core
 import Records
 import TestSeed
+import TestTraits
 import Testing
 
 @testable import Inference
@@ -143,7 +144,7 @@ import Testing
     }
 
     /// The share of refused files by size: one row has little evidence, twenty have enough.
-    @Test(arguments: [(1, 0.75), (5, 0.35), (20, 0.02), (60, 0)])
+    @Test(.slow, arguments: [(1, 0.75), (5, 0.35), (20, 0.02), (60, 0)])
     func noValueIsMisread(_ count: Int, _ refusedMost: Double) throws {
         let seed = TestSeed.value
         var random = SeededRandom(seed: seed)

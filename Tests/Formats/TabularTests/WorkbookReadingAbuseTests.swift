@@ -1,5 +1,6 @@
 import Core
 import TestSeed
+import TestTraits
 import Testing
 
 @testable import Tabular
@@ -99,7 +100,7 @@ import Testing
     }
 
     /// What expat would hold: a tag without end, elements in each other, ever new names.
-    @Test func elementsThatFillTheMemory() {
+    @Test(.slow) func elementsThatFillTheMemory() {
         let long = String(repeating: "a", count: 32 << 20)
         let deep = String(repeating: "<a>", count: 2_000_000)
         let names = (0..<600_000).map { "<a\($0)/>" }.joined()
@@ -108,7 +109,7 @@ import Testing
         }
     }
 
-    @Test func partsThatOverlapOrAreTooMany() {
+    @Test(.slow) func partsThatOverlapOrAreTooMany() {
         var container = HandmadeContainer(Made("<row><c><v>1</v></c></row>"))
         let parts = container.parts
         container.parts[5].start = 0

@@ -1,5 +1,6 @@
 import Core
 import Records
+import TestTraits
 import Testing
 
 @testable import Tabular
@@ -158,7 +159,7 @@ import Testing
     }
 
     /// More texts than stay in memory, read in their order, backwards and in none.
-    @Test func manyTextsWaitInAFile() throws {
+    @Test(.slow) func manyTextsWaitInAFile() throws {
         let texts = (0..<60_000).map { "\($0) " + String(repeating: "ế", count: $0 % 70) }
         let orders = [Array(texts.indices), texts.indices.reversed(), texts.indices.map { $0 * 7_919 % texts.count }]
         for order in orders {

@@ -136,7 +136,7 @@ class Rig(contextlib.ExitStack):
     def __init__(self) -> None:
         super().__init__()
         parser = argparse.ArgumentParser(prog=f"Tests/HTTP/Browser/run {Path(sys.argv[0]).stem}")
-        parser.add_argument("--programs", type=Path, default=ROOT / ".build/debug", metavar="DIR")
+        parser.add_argument("--programs", type=Path, default=ROOT / ".build-tests/debug", metavar="DIR")
         parser.add_argument("--pictures", type=Path, metavar="DIR", help="save screenshots there")
         arguments = parser.parse_args()
         self.programs: Path = arguments.programs.resolve()

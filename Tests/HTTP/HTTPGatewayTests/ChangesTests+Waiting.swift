@@ -2,6 +2,7 @@ import Core
 import Glibc
 import Harness
 import TestSupport
+import TestTraits
 import Testing
 
 // Requests that wait. Each asks for 25 s, so an answer that has something to tell shows that its wait was ended.
@@ -95,7 +96,7 @@ extension ChangesTests {
         try await served.untilWaiting(0)
     }
 
-    @Test func aThousandCallersWaitAndAllHearOfAWrite() async throws {
+    @Test(.slow) func aThousandCallersWaitAndAllHearOfAWrite() async throws {
         var limit = rlimit()
         getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit)
         limit.rlim_cur = limit.rlim_max

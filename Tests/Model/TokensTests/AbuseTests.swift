@@ -4,6 +4,7 @@ import Cryptography
 import Foundation
 import TestSupport
 import TestTLS
+import TestTraits
 import Testing
 
 @testable import Tokens
@@ -11,7 +12,7 @@ import Testing
 /// What somebody does who wants more than the own rights. Further cases are among the vectors, each with the rule that refuses it.
 @Suite struct AbuseTests {
     /// Nothing of it is kept, and it costs no more than the keys of the one issuer that it may be of.
-    @Test func forgedTokensWithoutPauseStayBounded() throws {
+    @Test(.slow) func forgedTokensWithoutPauseStayBounded() throws {
         let world = try World()
         var verifier = TokenVerifier(entriesMax: 10)
         let token = try Vectors.token("signed by a stranger")

@@ -3,6 +3,7 @@ import Foundation
 import LocalCluster
 import TestSupport
 import TestTLS
+import TestTraits
 import Testing
 import Transport
 import Wire
@@ -132,7 +133,9 @@ import Wire
             sys.stdout.buffer.write(plain)
         """
 
-    @Test(arguments: ["bytes", "flood", "farewell"]) func everyAnswerArrivesHoweverAClientSends(way: String)
+    @Test(.needs("Python"), arguments: ["bytes", "flood", "farewell"]) func everyAnswerArrivesHoweverAClientSends(
+        way: String
+    )
         async throws
     {
         let (world, files) = (try await World(), try Certificates.shared.get())

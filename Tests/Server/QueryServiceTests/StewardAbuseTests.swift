@@ -2,6 +2,7 @@ import Core
 import KhoClient
 import Records
 import TestSupport
+import TestTraits
 import Testing
 import Wire
 
@@ -10,7 +11,7 @@ import Wire
 /// What stewards and listing must not do to the others.
 @Suite struct StewardAbuseTests {
     /// The proposals come in 40 bursts, a second apart, and a reader asks in the middle of each.
-    @Test func ofTenThousandProposalsTwentyReachTheLogAndEveryReadIsAnswered() async throws {
+    @Test(.slow) func ofTenThousandProposalsTwentyReachTheLogAndEveryReadIsAnswered() async throws {
         try await Stewarded.run { all in
             try await all.world.fill(10)
             let (flood, reader) = (try await Asker(all.world, as: "stat"), try await Asker(all.world, as: "tax"))

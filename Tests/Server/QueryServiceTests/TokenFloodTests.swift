@@ -2,6 +2,7 @@ import Core
 import Records
 import TestSupport
 import TestTLS
+import TestTraits
 import Testing
 import Tokens
 import Wire
@@ -17,7 +18,7 @@ import Wire
         return try await client.answer(stream).opcode == Opcode.record.rawValue
     }
 
-    @Test func twentyThousandTokensOnAConnectionAreBounded() async throws {
+    @Test(.slow) func twentyThousandTokensOnAConnectionAreBounded() async throws {
         let most = Limits.handlesPerGateway - 1
         let world = try await World { $0.handlesByTokenMax = most + 1 }
         try await world.fill(1)
@@ -61,7 +62,7 @@ import Wire
     }
 
     /// A false token costs a check by every key that may have signed it.
-    @Test func forgedTokensWithoutPauseLeaveOthersTheirTurn() async throws {
+    @Test(.slow) func forgedTokensWithoutPauseLeaveOthersTheirTurn() async throws {
         let world = try await World { $0.turnMilliseconds = 0 }
         try await world.fill(1)
         let bus = try await Bus(in: world)

@@ -3,6 +3,7 @@ import CrashRig
 import Glibc
 import SimulatedDisk
 import Synchronization
+import TestTraits
 import Testing
 
 @testable import Disclosures
@@ -11,7 +12,7 @@ import Testing
 @Suite struct LogFailureTests {
     private let disk = SharedDisk(seed: 1)
 
-    @Test(arguments: [SimulatedDisk.Fault.kill, .fail(EIO)])
+    @Test(.slow, arguments: [SimulatedDisk.Fault.kill, .fail(EIO)])
     func stoppedAtEveryCallOfTheDiskEachConfirmedLineStaysAndMarksEqualTheLines(_ fault: SimulatedDisk.Fault) {
         let figures = DisclosureRig(seed: 1, cuts: 1).run([fault])
         #expect(figures.violations.isEmpty, "\(figures.violations.prefix(5))")

@@ -2,6 +2,7 @@ import Core
 import Foundation
 import Records
 import Tabular
+import TestTraits
 import Testing
 
 @testable import Inference
@@ -37,12 +38,12 @@ import Testing
         return found
     }
 
-    @Test func noColumnOfTwoHundredListsOfPersonsIsInternal() throws {
+    @Test(.slow) func noColumnOfTwoHundredListsOfPersonsIsInternal() throws {
         var random: SeededRandom = SeededRandom(seed: 1)
         for _ in 0..<200 { _ = try check(GeneratedTable(ofPersons: true, seed: random.next())) }
     }
 
-    @Test func atMostATenthOfTheColumnsOfAHundredListsOfThingsArePersonal() throws {
+    @Test(.slow) func atMostATenthOfTheColumnsOfAHundredListsOfThingsArePersonal() throws {
         var random: SeededRandom = SeededRandom(seed: 2)
         let all: [Sensitivity] = try (0..<100).flatMap { _ in
             try check(GeneratedTable(ofPersons: false, seed: random.next()))

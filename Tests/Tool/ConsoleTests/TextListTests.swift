@@ -1,4 +1,5 @@
 import Core
+import TestTraits
 import Testing
 
 @testable import Inference
@@ -55,7 +56,7 @@ import Testing
         return lists
     }
 
-    @Test func aHeaderStaysOne() throws {
+    @Test(.slow) func aHeaderStaysOne() throws {
         for lines in lists(seed: 1) {
             let file: InferredFile = try InferredFile(text: lines.joined())
             // An import rejects a key that equals its title, and only `word` may have to be such a key.
@@ -63,7 +64,7 @@ import Testing
         }
     }
 
-    @Test func aFirstRecordIsKeptOrNamedAndAPersonIsKept() throws {
+    @Test(.slow) func aFirstRecordIsKeptOrNamedAndAPersonIsKept() throws {
         for lines in lists(seed: 2) {
             let file: InferredFile = try InferredFile(text: lines.dropFirst().joined())
             guard file.records.count < 6 else { continue }

@@ -2,6 +2,7 @@ import ArgumentParser
 import Console
 import Core
 import Foundation
+import TestTraits
 import Testing
 
 @testable import ClusterAdmin
@@ -117,11 +118,13 @@ import Testing
         CommandLineTests().ending("--generate-completion-script bash")
 
     /// In a shell, as after the command that `kho --help` names.
-    @Test(arguments: [
-        ("kho stat", "status"), ("kho status --wat", "--watch"), ("kho node li", "list"),
-        ("kho node list --output ", "table json yaml csv"),
-        ("kho get units 01 --cons", "--consistency"), ("kho member l", "list"),
-    ])
+    @Test(
+        .slow,
+        arguments: [
+            ("kho stat", "status"), ("kho status --wat", "--watch"), ("kho node li", "list"),
+            ("kho node list --output ", "table json yaml csv"),
+            ("kho get units 01 --cons", "--consistency"), ("kho member l", "list"),
+        ])
     func bashCompletesCommands(_ line: String, _ expected: String) throws {
         let script = Self.completion
         #expect(script.status == 0)

@@ -1,6 +1,7 @@
 import Console
 import Core
 import Foundation
+import TestTraits
 import Testing
 
 @testable import Authority
@@ -19,8 +20,9 @@ extension CertificateTests {
         return lines
     }
 
-    @Test(arguments: ["161b7b3", "f771e61"]) func aReleasesAuthorityIssuesWhatItIssuedThen(release: String) async throws
-    {
+    @Test(.needs("xz"), arguments: ["161b7b3", "f771e61"]) func aReleasesAuthorityIssuesWhatItIssuedThen(
+        release: String
+    ) async throws {
         try await withFolder { kept in
             try FileAccess.makeFolders(kept.path)
             let archive = Self.releases.appending(path: "\(release)/data.tar.xz").path

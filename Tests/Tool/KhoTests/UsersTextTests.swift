@@ -1,6 +1,7 @@
 import ArgumentParser
 import Core
 import Foundation
+import TestTraits
 import Testing
 
 @testable import Localization
@@ -51,7 +52,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [1] as [UInt64]) func itComesOutAsItWasGiven(seed: UInt64) async throws {
+    @Test(.slow, arguments: [1] as [UInt64]) func itComesOutAsItWasGiven(seed: UInt64) async throws {
         let folder = try TemporaryFolder(prefix: "kho-texts")
         defer { folder.remove() }
         for words in [

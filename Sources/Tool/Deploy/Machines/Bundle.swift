@@ -1,5 +1,6 @@
 import Core
 import Localization
+import Resources
 
 /// All that one machine gets for one action: the script `apply`, its arguments, and files. Names and values are only in
 /// these files, so no shell reads them as commands. It is kept in memory, since it may have secrets.
@@ -21,7 +22,7 @@ struct Bundle {
     private var entries: [(name: String, bytes: [UInt8])]
 
     /// - Parameters:
-    ///   - words: a function of `MachineScript`, and its arguments. None has a line feed.
+    ///   - words: a function of `machine.sh`, and its arguments. None has a line feed.
     ///   - packages: the contents of `.deb` files.
     init(_ words: [String], for node: String, files: [File] = [], packages: [[UInt8]] = []) {
         func lines(_ lines: [String]) -> [UInt8] { Array(lines.map { $0 + "\n" }.joined().utf8) }
@@ -30,8 +31,9 @@ struct Bundle {
         entries += packages.enumerated().map { ("package-\($0.offset).deb", $0.element) }
         entries.append(("files", lines(files.map { "\($0.owner ?? "root") \($0.path)" })))
         entries.append(("arguments", lines([language, node] + words)))
+        let script = UnsafeRawBufferPointer(start: kho_machine_script_pointer(), count: kho_machine_script_length)
         // It is last, so a transfer that breaks off leaves nothing to run.
-        entries.append(("apply", Array(MachineScript.text.utf8)))
+        entries.append(("apply", Array(script)))
     }
 
     /// The bundle as an archive of tar (POSIX ustar).

@@ -1,0 +1,305 @@
+#!/bin/bash
+# Runs the function that the file "arguments" names, as root. It is the program of a bundle of `kho deploy`, and a script
+# because it must check a machine before anything is installed there.
+# It reports facts and carries out actions; `kho` decides, and words the errors. Each action can be repeated.
+set -euo pipefail
+shopt -s nullglob
+bundle=$(cd "$(dirname "$0")" && pwd)
+mapfile -t arguments <"$bundle/arguments"
+node=${arguments[1]}
+export KHO_LANG=${arguments[0]} LC_ALL=C.UTF-8 PATH=$PATH:/usr/sbin:/sbin DEBIAN_FRONTEND=noninteractive
+export KHO_IN_DEPLOY=1
+config=/etc/kho/khod.toml data=/var/lib/kho/data key=/var/lib/kho/keys/backup.key marks=/run/kho-deploy
+stamp=$(date -u +%Y%m%dT%H%M%SZ)
+umask 022
+cd /
+
+as_kho() { (umask 027 && runuser -u kho -- env HOME=/var/lib/kho LIBDISPATCH_LOG=NO "$@"); }
+property() { systemctl show --value --property "$2" "$1"; }
+hex() { od -An -v -tx1 | tr -d ' \n'; }
+nearest() { if [ -e "$1" ]; then echo "$1"; else nearest "$(dirname "$1")"; fi; }
+
+# A unit is stale until it starts again, if its program was replaced or it was marked.
+mark() { property "$1" InvocationID >"$marks/$1"; }
+is_stale() {
+    systemctl -q is-active "$1" || return
+    [[ $(readlink /proc/"$(property "$1" MainPID)"/exe) == /usr/lib/kho/*' (deleted)' ]] ||
+        [ "$(cat "$marks/$1" 2>/dev/null)" = "$(property "$1" InvocationID)" ]
+}
+
+# audits DIRECTORY COMMAND...: runs the command with each audit file of a directory that was set aside, and
+# the name under which the node reads it as a rotated file. That name stays the same from move to move.
+audits() {
+    local path name
+    for path in "$1"/audit.jsonl "$1"/audit.jsonl[.-][0-9]*; do
+        [ -s "$path" ] || continue
+        name=$data/audit.jsonl-$(date -u -r "$path" +%Y%m%d)-$(stat -c %i "$path")
+        case $path in *.gz | *.xz | *.bz2 | *.zst | *.lz4 | *.zip) name+=.${path##*.} ;; esac
+        "${@:2}" "$path" "$name" || return
+    done
+}
+is_kept() { [ "$1" -ef "$2" ]; }
+keep() { is_kept "$1" "$2" || { as_kho ln -T "$1" "$2" && sync $data; }; }
+
+# look HOST FILE...: prints a line for each fact.
+look() {
+    local name path
+    # shellcheck source=/dev/null
+    (source /etc/os-release && echo "system ${ID:-?} ${VERSION_ID:-?}")
+    [ -d /run/systemd/system ] && command -v dpkg >/dev/null || return 0
+    echo "architecture $(dpkg --print-architecture)"
+    ! command -v ip >/dev/null || [[ $(ip route get "$1" 2>&1) == local* ]] || echo foreign
+    # shellcheck disable=SC2016 # dpkg-query expands these
+    dpkg-query -W -f 'package ${Package} ${db:Status-Status} ${Version}\n' kho khod kho-http kho-bench rclone \
+        fuse3 2>/dev/null || true
+    for name in khod kho-archive kho-backup.timer kho-drill.timer kho-http kho-stewards; do
+        ! systemctl -q is-enabled "$name" 2>/dev/null || echo "enabled $name"
+        ! systemctl -q is-active "$name" || echo "active $name"
+        ! is_stale "$name" || echo "stale $name"
+    done
+    for path in /var/lib/kho /var/backups/kho /usr; do
+        echo "free $path $(df --output=avail -B1 "$(nearest $path)" | tail -n 1)"
+    done
+    # A forecast of the check that kho node new makes.
+    path=$(nearest /var/lib/kho)
+    [[ $(lsblk -s -n -o TYPE "$(findmnt -n -v -o SOURCE -T "$path" | tail -n 1)" 2>/dev/null) == *crypt* ]] ||
+        [[ $(lsattr -d "$path" 2>/dev/null) == *E*' '* ]] || echo plain
+    for path in "${@:2}"; do [ ! -f "$path" ] || echo "file $path $(hex <"$path")"; done
+    for path in /etc/kho/{rclone.conf,kho-http.key} "/var/lib/kho/keys/$node.key"; do
+        [ ! -f "$path" ] || echo "secret $path $(sha256sum <"$path")"
+    done
+    [ ! -f $key ] || echo "keys $(kho node backup-key $key --show -o json 2>/dev/null | hex)"
+    for path in "$data".[0-9]*; do
+        if audits "$path" is_kept; then echo "aside $path"; else echo "unkept $path"; fi
+    done
+    echo "time $(date +%s%3N)"
+}
+
+# reach STORE PROBE HOST:PORT...: tries the ports, and lists the store if it can. Unless PROBE is empty, a
+# bucket gets an empty file of this name.
+reach() {
+    local address host said
+    local far=(rclone --config "$bundle/file-0" --retries 1 --low-level-retries 2 --contimeout 10s
+        --timeout 30s)
+    for address in "${@:3}"; do
+        host=${address%:*}
+        # shellcheck disable=SC2016 # the inner shell expands these
+        if said=$(timeout 3 bash -c 'exec 3<>"/dev/tcp/$0/$1"' "${host//[][]/}" "${address##*:}" 2>&1); then
+            echo "open $address"
+        else
+            [[ $said == *refused* ]] || echo "blocked $address"
+        fi &
+    done
+    wait
+    if [[ $1 == /* ]]; then
+        if [ -d "$1" ] && [ "$(findmnt -n -o TARGET -T "$1" | tail -n 1)" != / ]; then said=$(ls -p "$1"); else
+            echo "store failed" && return
+        fi
+        [[ $(findmnt -n -o OPTIONS -T "$1" | tail -n 1) != ro,* ]] || echo "store closed"
+    elif [ -z "$1" ] || ! command -v rclone >/dev/null; then
+        return 0
+    elif ! said=$("${far[@]}" lsf "$1"); then
+        echo "store failed" && return
+    elif [ -n "$2" ] && ! "${far[@]}" rcat --s3-no-head "$1/$2" < <(:); then
+        echo "store closed"
+    fi
+    if grep -qE '^(pieces|last)/$|\.kho$' <<<"$said"; then echo "store used"; else echo "store empty"; fi
+}
+
+packages() {
+    local apt=(apt-get -q -y -o DPkg::Lock::Timeout=300 -o Dpkg::Options::=--force-confold)
+    local wanted=(install --no-install-recommends --no-remove --allow-downgrades "$bundle"/*.deb rclone fuse3)
+    dpkg --force-confold --configure -a >&2 || true
+    "${apt[@]}" "${wanted[@]}" >&2 || { "${apt[@]}" update >&2 || true; "${apt[@]}" "${wanted[@]}" >&2; }
+    mark kho-archive
+}
+
+# Installs the bundle's files, each by one rename. A configuration is checked first, and the old one is kept.
+files() {
+    local owner path new number=0
+    install -d -o kho -g kho -m 750 /var/lib/kho /var/backups/kho
+    install -d -o kho -g kho -m 700 /var/lib/kho/keys
+    while read -r -u 3 owner path; do
+        new=$bundle/file-$((number++))
+        ! cmp -s "$new" "$path" || continue
+        if [ "$path" = $key ] && [ -e $key ]; then
+            kho node backup-key $key --merge "$new" >&2
+            continue
+        fi
+        install -o "$owner" -g "$owner" -m "$([ "$owner" = root ] && echo 644 || echo 400)" "$new" "$path.new"
+        case $path in
+        "$config") as_kho khod --check --config "$path.new" >&2 ;;
+        */kho-http.toml)
+            install -d -o kho-http -g kho-http -m 700 /var/lib/kho-http
+            runuser -u kho-http -- env LIBDISPATCH_LOG=NO kho-http --check --config "$path.new" >&2
+            ;;
+        esac
+        [[ $path == *.crt || $path == *.key || ! -e $path ]] || cp -p "$path" "$path.$stamp"
+        sync "$path.new"
+        mv "$path.new" "$path"
+        sync "${path%/*}"
+        case $path in
+        *.toml) mark "$(basename "$path" .toml)" ;;
+        *.conf | *.env) mark kho-archive ;;
+        esac
+    done 3<"$bundle/files"
+}
+
+certify() {
+    files
+    ! systemctl -q is-active khod || systemctl reload khod
+}
+
+# Sets $archive to a folder with the store's files, for the user kho, until this shell ends.
+mount_store() {
+    coproc mounter { as_kho /usr/lib/kho/kho-archive mount; }
+    read -r archive <&"${mounter[0]}"
+}
+
+# A query node without a disclosure log may have had one before.
+put_back() {
+    mount_store || return
+    as_kho find "$archive/logs" -mindepth 2 -maxdepth 2 -name "$node" 2>/dev/null | grep . >&2 || return 0
+    as_kho kho archive logs "$archive" --put-back $config >&2
+}
+
+# start_unit UNIT: fails with the unit's last lines.
+start_unit() {
+    systemctl reset-failed "$1" 2>/dev/null || true
+    systemctl "${2:-restart}" "$1" && return
+    journalctl -q -n 10 -o cat -u "$1" >&2
+    return 1
+}
+
+# start [FOLDER]: FOLDER is that of a query node's disclosure log.
+start() {
+    local old
+    [ -e $data/identity ] || kho node new $config >&2
+    # The next look tells of a failure, which must not keep the node from serving.
+    for old in "$data".[0-9]*; do audits "$old" keep || true; done
+    if [ -n "${1:-}" ] && [ -z "$(ls -A "$1" 2>/dev/null)" ]; then
+        (put_back) || echo incomplete
+        [ -z "$(ls -A "$1" 2>/dev/null)" ] || echo returned
+    fi
+    systemctl -q enable khod
+    start_unit khod
+}
+
+# A node closes its pieces when it stops, and a restoration reads them from the store.
+stop() {
+    systemctl stop khod
+    for _ in {1..60}; do
+        systemctl -q is-active kho-archive || break
+        [ -n "$(find /var/backups/kho/outbox -name '*.piece' -print -quit 2>/dev/null)" ] || break
+        sleep 0.5
+    done
+}
+
+set_aside() {
+    systemctl stop khod
+    [ ! -e $data ] || { mv -T $data "$data.$stamp" && sync /var/lib/kho; }
+}
+
+# kho-archive goes on, since the store may lack the last files.
+retire() {
+    stop
+    systemctl -q disable --now khod kho-backup.timer kho-drill.timer
+    ! systemctl -q is-enabled kho-http 2>/dev/null || systemctl -q disable --now kho-http
+}
+
+# An empty directory for the archive was made before the user kho existed.
+own_store() {
+    local store
+    store=$(sed -n 's|^KHO_ARCHIVE_TO=/|/|p' /etc/kho/archive.env)
+    [ -n "$store" ] || return 0
+    as_kho test -w "$store" || [ -n "$(ls -A -I lost+found "$store")" ] || chown --from=root kho: "$store"
+    as_kho touch "$store/probe"
+}
+
+# serve UNIT...: a name after a minus sign is stopped.
+serve() {
+    local unit
+    for unit; do
+        if [[ $unit == -* ]]; then systemctl -q disable --now "${unit#-}" && continue; fi
+        [ "$unit" != kho-archive ] || own_store
+        systemctl -q enable "$unit"
+        if is_stale "$unit" || ! systemctl -q is-active "$unit"; then start_unit "$unit"; fi
+    done
+}
+
+# A large backup is slow to leave the outbox, so this fails only if the transport has an error.
+backup() {
+    local since files
+    start_unit kho-backup start
+    since=$(date +%s)
+    while files=(/var/backups/kho/outbox/*.kho) && [ ${#files[@]} != 0 ]; do
+        if (($(date +%s) > since + 120)); then
+            ! journalctl -q -o cat -u kho-archive --since -1min | tail -n 5 | grep . >&2 || return 1
+            systemctl is-active kho-archive >/dev/null
+        fi
+        sleep 0.5
+    done
+}
+
+drill() { start_unit kho-drill start; }
+
+position() { as_kho kho node recover --config $config --dry-run --force --timeout 1s -o json; }
+
+list() {
+    mount_store
+    as_kho kho archive list "$archive" --backup-key $key -o json "$@"
+}
+
+# recover STORE OPTION...: STORE is empty if the archive cannot be read.
+recover() {
+    local options=("${@:2}")
+    if [ -n "$1" ]; then
+        mount_store
+        options+=(--archive "$archive")
+    fi
+    as_kho kho node recover --config $config -o json "${options[@]}"
+}
+
+# replace ID...: notes the clusters that the next one on this machine replaces.
+replace() { printf '%s\n' "$@" >/var/lib/kho/replaced && sync /var/lib/kho{/replaced,}; }
+
+give_back() {
+    [ -e $data.before ] || return 0
+    [ ! -e $data ] || rmdir $data 2>/dev/null || mv -T $data "$(mktemp -u "$data.$stamp.XXX")"
+    mv -T $data.before $data
+}
+
+# If the restoration fails, the node gets its data back. After a power cut, the next one begins with that.
+restore() {
+    local status=0
+    mount_store
+    [ -e $data/identity ] || give_back
+    [ ! -e $data.before ] || mv -T $data.before "$data.$stamp.0"
+    [ ! -e $data/state ] || mv -T $data $data.before
+    as_kho kho node restore "$archive" --backup-key $key --config $config -o json "$@" || status=$?
+    if [ $status != 0 ]; then give_back; elif [ -e $data.before ]; then mv -T $data.before "$data.$stamp"; fi
+    return $status
+}
+
+is_this_node() { grep -qF "\"$node\"" $config && grep -qF -- "$(sed -n 2p /etc/kho/ca.crt)" "$bundle/file-0"; }
+
+# all FOLDER UNIT...: sets up a machine without kho deploy. It restarts no node.
+all() {
+    local unfinished=/etc/kho/unfinished
+    [ ! -e $config ] || is_this_node || { echo "$config is not of node $node of this cluster" >&2 && exit 78; }
+    [ -e $config ] || install -D -m 644 /dev/null $unfinished
+    packages
+    certify
+    if [ -e $unfinished ]; then start "$1"; fi
+    rm -f $unfinished
+    serve "${@:2}"
+}
+
+if [ "${arguments[2]}" != reach ]; then
+    # An action goes on to its end if the connection breaks, and the next one waits for that.
+    exec > >(cat || cat >/dev/null) 2> >(cat >&2 || cat >/dev/null)
+    install -d -m 700 $marks
+    exec 9>$marks/action
+    flock 9
+fi
+"${arguments[@]:2}"
