@@ -1,18 +1,11 @@
-# What the scripts here have in common: nodes on the ports of this process's own network namespace, and commands whose
-# answers are kept. Sourced with $here and $scratch set; nodes and commands run in the current folder.
+# What the scripts here have in common: the clock, certificates, and commands whose answers are kept. Sourced with $here
+# and $scratch set, in a network namespace of its own.
 # shellcheck shell=bash
-: "${scratch:?}"
-export KHO_CONTEXT_FILE=contexts.toml NO_COLOR=1 LC_ALL=C.UTF-8
+# shellcheck source=../Support/cluster.sh
+source "${here:?}/../Support/cluster.sh"
 # For `python3 -m kho_copy`.
 export PYTHONPATH=${KHO_TESTED_PYTHON:-${here:?}/../../Sources/Clients/Python} PYTHONDONTWRITEBYTECODE=1
-declare -A nodes=()
 commands_running=()
-
-failed() {
-    echo "$1"
-    tail -n 5 "$scratch"/*.log "$scratch/last" 2>/dev/null || true
-    exit 1
-}
 
 # clock TIME: the clock of all programs that start from now on runs on from this time.
 clock() {
@@ -47,42 +40,12 @@ renew() {
     "$1" cert renew "${files[@]}" >"$scratch/last" 2>&1 || failed "the certificates cannot be issued"
 }
 
-# start NAME…: the nodes whose configurations are NAME.toml. Names that begin with http are those of kho-http.
-start() {
-    local name program
-    for name; do
-        if [[ $name == http* ]]; then program=kho-http; else program=khod; fi
-        $program --config "$name.toml" >/dev/null 2>>"$scratch/$name.log" &
-        nodes[$name]=$!
-    done
-}
+# pages_of_owner FILE: prints the address of the owner's English pages, from the output of `kho start --stewards`.
+pages_of_owner() { grep -om 1 'http://127.0.0.1:7609/[^ ]*' "$1" | sed 's|en/$||; s|$|en|'; }
 
-# destroy NAME…: all at once, by SIGKILL.
-destroy() {
-    local name pids=()
-    for name; do pids+=("${nodes[$name]}"); done
-    kill -KILL "${pids[@]}"
-    wait "${pids[@]}" 2>/dev/null || true
-    for name; do unset "nodes[$name]"; done
-}
-
-# stop NAME…: in order, one after the other.
-stop() {
-    local name
-    for name; do
-        kill "${nodes[$name]}"
-        wait "${nodes[$name]}" || failed "$name ended with $?"
-        unset "nodes[$name]"
-    done
-}
-
-# Repeats a command for at most half a minute, until it succeeds.
-until_done() {
-    local end=$((SECONDS + 30))
-    until "$@" >"$scratch/last" 2>&1; do
-        [ $SECONDS -lt $end ] || failed "in vain: $*"
-        sleep 0.05
-    done
+# browse OPTION…: sends a request to these pages as a browser does.
+browse() {
+    curl -qsSL -m 60 --noproxy '*' -H 'Origin: http://127.0.0.1:7609' -H 'Sec-Fetch-Site: same-origin' "$@"
 }
 
 # run COMMANDS FOLDER [END]: every command up to the line END. Each leaves FILE, FILE.errors and FILE.status in the folder.

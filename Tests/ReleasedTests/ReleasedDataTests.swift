@@ -44,21 +44,20 @@ import Testing
     }
 
     @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
-    func level4ReplacesTheFoldedIndexesOfARelease() throws {
-        let scratch = try TemporaryFolder(prefix: "kho-released")
-        defer { scratch.remove() }
-        let result = try ChildProcess.run(
-            ReleasedData.folder + "/twins", [try BuiltPrograms.folder, scratch.path], timeoutMilliseconds: 240_000)
-        #expect(result.status == 0, "\(result.output.suffix(4_000))\(result.errors.suffix(2_000))")
-    }
+    func level4ReplacesTheFoldedIndexesOfARelease() throws { try run("twins") }
 
     /// The review that the release has left pending is ended by its `data.commands`.
     @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
-    func theArchiveAndTheBackupsOfAReleasePassTheGate() throws {
+    func theArchiveAndTheBackupsOfAReleasePassTheGate() throws { try run("gate") }
+
+    @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
+    func aClerksWorkbookOfAReleaseIsTakenWithItsWarning() throws { try run("clerk") }
+
+    private func run(_ script: String) throws {
         let scratch = try TemporaryFolder(prefix: "kho-released")
         defer { scratch.remove() }
         let result = try ChildProcess.run(
-            ReleasedData.folder + "/gate", [try BuiltPrograms.folder, scratch.path], timeoutMilliseconds: 240_000)
+            "\(ReleasedData.folder)/\(script)", [try BuiltPrograms.folder, scratch.path], timeoutMilliseconds: 240_000)
         #expect(result.status == 0, "\(result.output.suffix(4_000))\(result.errors.suffix(2_000))")
     }
 

@@ -1,5 +1,5 @@
-# What needs level 3: stewards, rules, persons, changes, indexes, daily limits, and further forms of required claims.
-- {kind: principal, agency: so-tai-chinh, code: cong-bo, steward: true}
+# What needs level 3 or more: stewards, clerks, rules, persons, changes, indexes, daily limits, forms of required claims.
+- {kind: principal, agency: so-tai-chinh, code: cong-bo, steward: true, clerk: true}
 - {kind: principal, agency: xa-viet-yen, code: mot-cua, steward: true}
 - kind: rules
   code: tinh
@@ -45,6 +45,11 @@
 # Paused later.
 - {kind: dataset, code: tam-ngung, owner: so-tai-chinh, class: sharedByDefault,
    fields: [{name: ten, kind: string, sensitivity: public}]}
+# Later the owner extends the first, and an administrator shortens the second.
+- {kind: agreement, code: gia-han, dataset: giay-phep, consumer: so-y-te/luu-dong, actions: [get], fields: [xa],
+   until: 2995-12-31, purpose: gia hạn}
+- {kind: agreement, code: rut-ngan, dataset: giay-phep, consumer: so-y-te/luu-dong, actions: [get], fields: [ngay],
+   until: 2995-12-31, purpose: rút ngắn}
 # Its index is half built when the nodes are killed.
 - {kind: dataset, code: dang-dung, owner: so-tai-chinh, class: sharedOnRequest, key: so,
    fields: [{name: nhom, kind: int64, sensitivity: internal}]}
