@@ -68,7 +68,9 @@ class LocalCluster:
     def run(self, words: str, *more: str, text: str = "") -> str:
         """Runs a command with `text` as its input, and returns its output."""
         command = [*words.split(), *more]
-        done = subprocess.run(command, input=text, cwd=self.folder, env=self.environment, capture_output=True, text=True)
+        done = subprocess.run(
+            command, input=text, cwd=self.folder, env=self.environment, capture_output=True, text=True
+        )
         if done.returncode != 0:
             raise Failure(f"{' '.join(command)} ended with status {done.returncode}:\n{done.stdout}{done.stderr}")
         return done.stdout
