@@ -154,7 +154,7 @@ extension Connector {
         guard settings.program.utf8.count <= Limits.nameBytes, settings.programVersion.utf8.count <= Limits.nameBytes else {
             throw .invalid("the program's name and version have at most \(Limits.nameBytes) bytes each")
         }
-        let endpoints = try Dialling.endpoints(endpoints)
+        let endpoints = try Dialling.endpoints(settings.spreads ? endpoints.shuffled() : endpoints)
         let identity = try port == .administration ? ClientIdentity.shared(tls) : ClientIdentity(tls)
         let cluster = identity.current.name.cluster
         self.init(dialling: Dialling(endpoints: endpoints, port: port, cluster: cluster, settings: settings), identity: identity)

@@ -28,12 +28,15 @@ public struct KhoSettings: Sendable, Equatable {
     /// How long connecting to one endpoint may take, TLS and greeting included.
     public var connectTimeout: Duration
     /// A node from which nothing comes for so long, while it owes an answer, is asked for a sign of life; after as long again the
-    /// connection is given up, and what was under way is sent to another node.
+    /// connection is given up, and what was under way is sent to another node. If another node answers, the client moves sooner.
     public var silence: Duration
     /// Batches of a scan that may wait in memory, each of about 1 MiB at most.
     public var scanCredit: UInt16
     /// The calling program and its version, for the node's log; at most `Limits.nameBytes` bytes each.
     public var program: String, programVersion: String
+    /// Whether this client prefers the endpoints in a random order of its own, so that many clients share the nodes.
+    /// Leave it off if the endpoints include another site.
+    public var spreads: Bool = false
 
     public init(
         deadline: Duration = .seconds(10), connectTimeout: Duration = .seconds(3), silence: Duration = .seconds(2), scanCredit: UInt16 = 4,

@@ -70,6 +70,8 @@ package struct Welcome: WireMessage {
     package var time: Int64
     /// Where clients reach the cluster's query nodes, `host:port`. Nodes of the first release say nothing of it.
     package var queryNodes: [String]
+    /// Whether the node is impaired or knows no leader, so that no client should leave another node for it.
+    package var isImpaired: Bool = false
 
     package init(
         version: UInt8 = FrameHeader.version, features: UInt64 = 0, frameBytes: UInt32 = UInt32(Limits.frameBytes),
@@ -113,9 +115,10 @@ package struct Welcome: WireMessage {
         out.write(clusterID.high)
         out.write(clusterID.low)
         out.write(time)
-        guard !queryNodes.isEmpty else { return }
+        guard !queryNodes.isEmpty || isImpaired else { return }
         out.write(UInt16(queryNodes.count))
         for address in queryNodes { out.write16(address) }
+        if isImpaired { out.write(true) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
@@ -130,7 +133,10 @@ package struct Welcome: WireMessage {
         clusterID = ClusterID(high: try reader.readUInt64(), low: try reader.readUInt64())
         time = try reader.readInt64()
         // Bytes behind what a release knows never make a body malformed.
-        do throws(DecodingError) { queryNodes = try reader.readAddresses() } catch { queryNodes = [] }
+        do throws(DecodingError) {
+            queryNodes = try reader.readAddresses()
+            if !reader.isAtEnd { isImpaired = try reader.readUInt8() == 1 }
+        } catch { queryNodes = [] }
     }
 }
 

@@ -37,6 +37,9 @@ final class ScriptedNode: Sendable {
         /// Those that it knows.
         var features = Feature.all
         var name = "truy-van-1"
+        var clusterID = ClusterID(high: 1, low: 2)
+        var isImpaired = false
+        var greets = true
         /// What is done with a request; on the connection's event loop.
         var script: @Sendable (Seen, NodeConnection) -> Void = { _, _ in }
     }
@@ -166,12 +169,14 @@ private final class NodeHandler: ChannelInboundHandler {
                 return
             }
             _ = state.greet(hello)
-            send(
+            var welcome =
                 Welcome(
                     features: state.features & node.behaviour.features,
                     requestsInFlight: UInt32(node.behaviour.requestsInFlight), handles: UInt32(node.behaviour.handles), node: node.behaviour.name, nodeVersion: "1",
                     clusterName: Certificates.cluster,
-                    clusterID: ClusterID(high: 1, low: 2), time: 0), 0, false)
+                    clusterID: node.behaviour.clusterID, time: 0)
+            welcome.isImpaired = node.behaviour.isImpaired
+            if node.behaviour.greets { send(welcome, 0, false) }
         case .bind where body == [0, 0]:
             guard node.behaviour.binds, let handle = state.giveHandle() else {
                 return send(WireError(.unauthenticated), header.stream, true)

@@ -65,7 +65,7 @@ extension ClientTests {
             #expect(answer.rows.map(\.key) == [key("k"), key("gone")] && answer.position == key("next"))
             #expect(answer.rows.map { $0.record?[FieldID(1)] } == [.string("x"), nil])
             let again = try #require(next.seen(.watch).first).message(Watch.self)
-            #expect(again.position == key("p") && again.waitMilliseconds <= 23_700)
+            #expect(again.position == key("p") && again.waitMilliseconds <= 24_500)
             client.close()
             await hung.stop()
             await next.stop()

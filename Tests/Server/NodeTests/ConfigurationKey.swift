@@ -159,6 +159,7 @@ struct ConfigurationKey {
             """
             The query nodes, as a list of `"host:port"`. The default port is 7400. If one fails, the next is used.
             """),
+        Self("spread", .value("false"), "Prefer the nodes in a random order, so that several instances share them."),
         Self(
             "url", .required,
             "The address that callers use. Links and errors are built from it, never from the `Host` header."),

@@ -16,6 +16,8 @@ package struct WebConfiguration: Equatable, Sendable {
 
     /// Query nodes, `host:port`.
     package var nodes: [String]
+    /// Whether the instance prefers them in a random order of its own.
+    package var spreads: Bool = false
     /// What links and errors begin with, without a slash at the end.
     package var url: String
     /// The TLS files for connections to the nodes.
@@ -43,7 +45,8 @@ package struct WebConfiguration: Equatable, Sendable {
     package var warnings: [String] = []
 
     static let keys = [
-        "nodes", "url", "tls.certificate", "tls.key", "tls.ca", "listen.address", "listen.certificate", "listen.key",
+        "nodes", "spread",
+        "url", "tls.certificate", "tls.key", "tls.ca", "listen.address", "listen.certificate", "listen.key",
         "listen.clients", "listen.monitor", "tokens.header", "files.max_size", "site.name", "site.name_english",
         "site.description",
         "site.description_english",
@@ -90,6 +93,12 @@ package struct WebConfiguration: Equatable, Sendable {
             if let text = try reader.optionalString("site." + key) { site[keyPath: member] = text }
         }
         site.brand = try Brand(reader)
+        if let entry = file["spread"] {
+            guard case let .boolean(value) = entry.value else {
+                throw reader.error(entry, "spread must be true or false")
+            }
+            spreads = value
+        }
         if let entry = file["log.requests"] {
             guard case let .boolean(value) = entry.value else {
                 throw reader.error(entry, "log.requests must be true or false")

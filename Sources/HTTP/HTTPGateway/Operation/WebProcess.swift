@@ -143,7 +143,7 @@ package final class RunningService: Sendable {
             authority: configuration.tls.authority ?? "")
         do throws(KhoError) {
             client = try KhoClient(
-                endpoints: configuration.nodes, tls: tls,
+                endpoints: configuration.spreads ? configuration.nodes.shuffled() : configuration.nodes, tls: tls,
                 settings: KhoSettings(program: "kho-http", programVersion: Version.current))
         } catch { throw StartError(text: "\(error)") }
         log = configuration.logsRequests ? RequestLog() : nil

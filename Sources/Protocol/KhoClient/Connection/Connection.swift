@@ -55,11 +55,13 @@ final class Connection: Sendable {
     let principal: String
     /// What it was made with.
     let tls: NIOSSLContext
+    let liveness: Liveness
     private let mailbox: Mailbox
     private let handler: NIOLoopBound<ConnectionHandler>
     private let nextID = Atomic<UInt64>(1)
 
-    private init(endpoint: Endpoint, greeting: Greeting, mailbox: Mailbox, tls: NIOSSLContext) {
+    private init(endpoint: Endpoint, greeting: Greeting, mailbox: Mailbox, tls: NIOSSLContext, liveness: Liveness) {
+        self.liveness = liveness
         self.tls = tls
         self.endpoint = endpoint
         welcome = greeting.welcome
@@ -76,7 +78,8 @@ final class Connection: Sendable {
     ///
     /// - Parameter resolver: finds a name's addresses; nil for the system's.
     static func dial(
-        _ endpoint: Endpoint, _ dialling: Dialling, _ tls: RenewableContext, resolver: (any Resolver & Sendable)? = nil
+        _ endpoint: Endpoint, _ dialling: Dialling, _ tls: RenewableContext, resolver: (any Resolver & Sendable)? = nil,
+        liveness: Liveness = Liveness()
     ) async throws(DialError) -> Connection {
         // An address is no name for SNI, and the library then compares the certificate with the address connected to; nor does it need
         // the resolver, whose threads may be busy.
@@ -91,7 +94,7 @@ final class Connection: Sendable {
                 let secure = try NIOSSLClientHandler(context: context, serverHostname: address == nil ? endpoint.host : nil)
                 let mailbox = Mailbox()
                 let ready = channel.eventLoop.makePromise(of: Greeting.self)
-                let handler = ConnectionHandler(host: endpoint.host, dialling: dialling, mailbox: mailbox, ready: ready)
+                let handler = ConnectionHandler(host: endpoint.host, dialling: dialling, mailbox: mailbox, liveness: liveness, ready: ready)
                 do { try channel.pipeline.syncOperations.addHandlers([secure, handler]) } catch {
                     ready.fail(error)
                     throw error
@@ -109,7 +112,8 @@ final class Connection: Sendable {
                     host: endpoint.host, port: endpoint.port, channelInitializer: prepare)
             }
             return Connection(
-                endpoint: endpoint, greeting: try await candidate.greeting.get(), mailbox: candidate.mailbox, tls: candidate.tls)
+                endpoint: endpoint, greeting: try await candidate.greeting.get(), mailbox: candidate.mailbox, tls: candidate.tls,
+                liveness: liveness)
         } catch {
             throw error as? DialError ?? DialError(DialError.text(of: error))
         }

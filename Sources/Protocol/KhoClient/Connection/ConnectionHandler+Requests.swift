@@ -57,7 +57,7 @@ extension ConnectionHandler {
             state.finish(stream)
             return outgoing.finish(.error(WireError(.tooLarge)))
         }
-        if state.requestsInFlight == 1 { beginsToOwe() }
+        if state.requestsInFlight == 1 { endSilence() }
         var credit = 1
         if case let .batches(_, granted) = outgoing.receiver { credit = granted }
         pending[Int(stream)] = PendingRequest(

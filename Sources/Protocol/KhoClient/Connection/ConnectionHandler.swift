@@ -22,6 +22,7 @@ final class ConnectionHandler: ChannelInboundHandler {
     /// Whom the node's certificate must be for.
     private let host: String
     private let mailbox: Mailbox
+    private let liveness: Liveness
     /// Succeeds when the node has greeted and bound; fails with `DialError`.
     private var ready: EventLoopPromise<Greeting>?
     private(set) var context: ChannelHandlerContext?
@@ -42,12 +43,16 @@ final class ConnectionHandler: ChannelInboundHandler {
     private let began = MonotonicTime.now()
     /// When bytes came last, or the node began to owe an answer.
     private var lastHeard = MonotonicTime.now()
-    private var askedForSign = false
+    /// When large requests have arrived even over a link of 1 MB/s. A PING waits behind them.
+    private var uploadEnd: MonotonicTime = MonotonicTime(nanoseconds: 0)
+    /// When a PING was sent since `lastHeard`, or its PONG was last found overdue.
+    private var pingedAt: MonotonicTime?
 
-    init(host: String, dialling: Dialling, mailbox: Mailbox, ready: EventLoopPromise<Greeting>) {
+    init(host: String, dialling: Dialling, mailbox: Mailbox, liveness: Liveness, ready: EventLoopPromise<Greeting>) {
         self.host = host
         self.dialling = dialling
         self.mailbox = mailbox
+        self.liveness = liveness
         self.ready = ready
     }
 
@@ -102,8 +107,7 @@ final class ConnectionHandler: ChannelInboundHandler {
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
-        lastHeard = MonotonicTime.now()
-        askedForSign = false
+        endSilence()
         takeFrames()
         flush()
         context.fireChannelReadComplete()
@@ -138,7 +142,9 @@ final class ConnectionHandler: ChannelInboundHandler {
             case .welcome: try greeted(try Welcome(decoding: body))
             case let .answer(opcode): try takeAnswer(opcode, header.stream, body)
             case .pong: break
-            case .goAway: retire()
+            case .goAway:
+                liveness.wasSentAway.store(true, ordering: .relaxed)
+                retire()
             case .connectionError: close(DialError(try WireError(decoding: body)))
             case let .violation(code): close(DialError("protocol error: \(code.name)"))
             }
@@ -186,7 +192,7 @@ final class ConnectionHandler: ChannelInboundHandler {
                 // After GOAWAY the node ends the waits itself.
                 if state.phase == .open { abandonWatches() }
                 retire()
-            case .close: return close(DialError("the client was closed"))
+            case .close: return close(DialError(liveness.isSilent.load(ordering: .relaxed) ? "the node stopped answering" : "the client was closed"))
             }
         }
         flush()
@@ -216,6 +222,7 @@ final class ConnectionHandler: ChannelInboundHandler {
 
     func flush() {
         guard !out.bytes.isEmpty, let context else { return }
+        if out.count > 64 << 10 { uploadEnd = max(uploadEnd, .now().adding(milliseconds: UInt64(out.count / 1_000))) }
         let buffer = context.channel.allocator.buffer(bytes: out.bytes)
         if out.bytes.capacity <= 1 << 20 { out.bytes.removeAll(keepingCapacity: true) } else { out = ByteWriter(capacity: 4_096) }
         context.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
@@ -223,10 +230,10 @@ final class ConnectionHandler: ChannelInboundHandler {
 
     // MARK: Time
 
-    /// The node begins to owe something: silence from before says nothing.
-    func beginsToOwe() {
+    /// The node has sent something, or begins to owe something: silence from before says nothing.
+    func endSilence() {
         lastHeard = MonotonicTime.now()
-        askedForSign = false
+        if pingedAt.take() != nil { liveness.isSilent.store(false, ordering: .relaxed) }
     }
 
     /// Looks at the deadlines again soon, if there are any.
@@ -250,8 +257,15 @@ final class ConnectionHandler: ChannelInboundHandler {
         }
         let silence = Double(dialling.settings.silence.milliseconds)
         if now.milliseconds(since: lastHeard) > 2 * silence { return close(DialError("the node stopped answering")) }
-        if now.milliseconds(since: lastHeard) > silence, !askedForSign, state.requestsInFlight > 0 {
-            askedForSign = true
+        let overdue = min(silence, Double(liveness.overdueMilliseconds()))
+        if let pingedAt {
+            if now >= uploadEnd, now.milliseconds(since: pingedAt) > overdue {
+                self.pingedAt = now
+                liveness.isSilent.store(true, ordering: .relaxed)
+                liveness.fellSilent()
+            }
+        } else if now.milliseconds(since: lastHeard) > overdue, state.requestsInFlight > 0 {
+            pingedAt = now
             write(Ping(number: now.nanoseconds), on: 0)
             flush()
         }

@@ -17,8 +17,11 @@ final class Connector: Sendable {
 
     private struct State {
         var phase = Phase.idle
-        /// The endpoint to be tried next.
-        var next = 0
+        var choice: NodeChoice
+        /// The newest connection, until its successor is dialled.
+        var last: Connection?
+        /// Whether other nodes are being tried because the one in use is silent.
+        var isSearching = false
         var nextWaiter: UInt64 = 0
         /// Reloads the certificate files until the connector is closed.
         var watch: Task<Void, any Error>?
@@ -28,17 +31,19 @@ final class Connector: Sendable {
     let identity: ClientIdentity
     /// See `KhoClient.onFirstLowSpace`.
     let lowSpaceAction: Mutex<(@Sendable () -> Void)?> = Mutex(nil)
-    private let state = Mutex(State())
+    private let state: Mutex<State>
 
     init(dialling: Dialling, identity: ClientIdentity) {
         self.dialling = dialling
         self.identity = identity
+        state = Mutex(State(choice: NodeChoice(dialling.endpoints)))
         let watch = Task<Void, any Error> { [weak self] in
             while true {
                 try await Task.sleep(for: .seconds(ClientIdentity.reloadSeconds))
                 guard let self else { return }
                 self.identity.reload()
                 await self.replaceOutdatedConnection()
+                Task { await self.returnToPreferredNode(at: .now()) }
             }
         }
         state.withLock { $0.watch = watch }
@@ -75,7 +80,7 @@ final class Connector: Sendable {
             case let .wait(waiter): expire(waiter, at: deadline)
             case let .dial(waiter):
                 expire(waiter, at: deadline)
-                Task { await self.tryEveryEndpoint() }
+                Task { await self.tryEveryEndpoint(by: deadline) }
             }
         }
         return try result.get()
@@ -97,15 +102,69 @@ final class Connector: Sendable {
 
     /// Connects again with new certificate files. The old connection stays if that fails: the node may not trust them yet.
     func replaceOutdatedConnection() async {
-        guard case let .ready(old) = state.withLock({ $0.phase }), old.isUsable, isOutdated(old),
-            let new = try? await Connection.dial(old.endpoint, dialling, identity.context)
-        else { return }
-        let isReplaced = state.withLock { state -> Bool in
+        guard let old = current, isOutdated(old), let new = try? await dial(old.endpoint) else { return }
+        if replace(old, by: new) { old.retire() } else { new.close() }
+    }
+
+    /// Every few minutes, tries the endpoints that were given before the one in use.
+    func returnToPreferredNode(at now: MonotonicTime) async {
+        guard mayMove, let old = current else { return }
+        await move(from: old, toOneOf: state.withLock { $0.choice.takePreferred(to: old.endpoint, at: now) })
+    }
+
+    /// Administrators ask a particular node.
+    private var mayMove: Bool { dialling.port == .client && hasAlternatives }
+
+    private var current: Connection? {
+        guard case let .ready(connection) = state.withLock({ $0.phase }), connection.isUsable else { return nil }
+        return connection
+    }
+
+    /// Goes to the first of these nodes that is of the same cluster and well: an old site may not be fenced yet.
+    ///
+    /// - Parameter ifSilent: only if the node in use has still not answered. Its requests are then repeated.
+    private func move(from old: Connection, toOneOf endpoints: [Endpoint]? = nil, ifSilent: Bool = false) async {
+        if ifSilent, state.withLock({ exchange(&$0.isSearching, with: true) }) { return }
+        defer { if ifSilent { state.withLock { $0.isSearching = false } } }
+        func isWanted() -> Bool { current === old && (!ifSilent || old.liveness.isSilent.load(ordering: .relaxed)) }
+        for endpoint in endpoints ?? state.withLock({ $0.choice.order(at: .now()) }) where endpoint != old.endpoint {
+            guard isWanted(), let new = try? await dial(endpoint) else { continue }
+            guard new.welcome.clusterID == old.welcome.clusterID, !new.welcome.isImpaired, isWanted(), replace(old, by: new) else {
+                new.close()
+                continue
+            }
+            state.withLock { state in
+                if endpoints == nil { state.choice.failed(old.endpoint, at: .now()) }
+                if ifSilent { state.choice.leftSilentNode(at: .now()) }
+            }
+            return ifSilent ? old.close() : old.retire()
+        }
+    }
+
+    private func replace(_ old: Connection, by new: Connection) -> Bool {
+        state.withLock { state in
             guard case let .ready(current) = state.phase, current === old else { return false }
             state.phase = .ready(new)
+            state.last = new
             return true
         }
-        if isReplaced { old.retire() } else { new.close() }
+    }
+
+    private func dial(_ endpoint: Endpoint, within limit: Duration? = nil) async throws(DialError) -> Connection {
+        var dialling = dialling
+        if let limit { dialling.settings.connectTimeout = min(dialling.settings.connectTimeout, limit) }
+        let watched = Liveness(
+            overdueMilliseconds: { [weak self] in self?.state.withLock { $0.choice.overdueMilliseconds(at: .now()) } ?? .max },
+            fellSilent: { [weak self] in
+                guard let self, let old = current else { return }
+                Task { await self.move(from: old, ifSilent: true) }
+            })
+        do throws(DialError) {
+            return try await Connection.dial(endpoint, dialling, identity.context, liveness: mayMove ? watched : Liveness())
+        } catch {
+            state.withLock { $0.choice.failed(endpoint, at: .now()) }
+            throw error
+        }
     }
 
     /// There is no connection that takes requests.
@@ -142,21 +201,38 @@ final class Connector: Sendable {
         }
     }
 
-    private func tryEveryEndpoint() async {
-        let count = dialling.endpoints.count
-        let first = state.withLock { $0.next }
+    private func tryEveryEndpoint(by deadline: MonotonicTime) async {
+        var attempts = state.withLock { state -> [(endpoint: Endpoint, cluster: ClusterID?)] in
+            let now = MonotonicTime.now()
+            let last = state.last.take()
+            if let last { state.choice.failed(last.endpoint, at: now) }
+            let choice = state.choice
+            let order = choice.order(at: now)
+            // Nodes of the same cluster come first, unless they have failed. One that sent the client away still works.
+            let wasSentAway = last?.liveness.wasSentAway.load(ordering: .relaxed) == true
+            let first = order.filter { mayMove && (wasSentAway || !choice.hasFailed($0, at: now)) }
+            return first.map { ($0, last?.welcome.clusterID) } + order.map { ($0, nil) }
+        }[...]
         var reasons: [String] = []
         var refusal: WireError?
         identity.reload()
         let tls = identity.context.current
         let note = identity.fault.map { "; new certificate files are not used: \($0)" } ?? ""
-        for step in 0..<count {
-            let place = (first + step) % count
-            let endpoint = dialling.endpoints[place]
+        while let (endpoint, cluster) = attempts.popFirst() {
+            let isLast = attempts.allSatisfy { $0.endpoint == endpoint }
+            // The endpoints after this one keep half of the time.
+            let half = max(Duration.nanoseconds(deadline.nanoseconds(since: .now()) / 2), .seconds(1))
             do throws(DialError) {
-                let connection = try await Connection.dial(endpoint, dialling, identity.context)
-                return publish(.success(connection), next: (place + 1) % count)
+                let connection = try await dial(endpoint, within: isLast ? nil : half)
+                if let cluster, connection.welcome.clusterID != cluster {
+                    connection.close()
+                    continue
+                }
+                publish(.success(connection))
+                if mayMove, connection.welcome.isImpaired { await move(from: connection) }
+                return
             } catch {
+                attempts.removeAll { $0.endpoint == endpoint }
                 reasons.append("\(endpoint): \(error.text)\(note)")
                 if let error = error.error, error.retry == .never { refusal = error }
             }
@@ -164,16 +240,16 @@ final class Connector: Sendable {
         // The successor of a refused certificate may have been copied meanwhile, and a call may have begun to wait since.
         if refusal != nil {
             identity.reload()
-            if identity.context.current !== tls { return await tryEveryEndpoint() }
+            if identity.context.current !== tls { return await tryEveryEndpoint(by: deadline) }
         }
         if refusal?.cause == .certificateRevoked { refusal?.detail += note }
-        publish(.failure(refusal.map { .node($0) } ?? .unreachable(reasons)), next: first)
+        publish(.failure(refusal.map { .node($0) } ?? .unreachable(reasons)))
     }
 
-    private func publish(_ result: Result<Connection, KhoError>, next: Int) {
+    private func publish(_ result: Result<Connection, KhoError>) {
         let waiters = state.withLock { state -> [CheckedContinuation<Result<Connection, KhoError>, Never>]? in
             guard case let .connecting(waiters) = state.phase else { return nil }
-            state.next = next
+            state.last = try? result.get()
             if case let .success(connection) = result { state.phase = .ready(connection) } else { state.phase = .idle }
             return Array(waiters.values)
         }

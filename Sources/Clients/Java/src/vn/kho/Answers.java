@@ -10,10 +10,11 @@ final class Answers {
     private Answers() {}
 
     record Welcome(int version, long features, long frameBytes, long requestsInFlight, long handles, String node,
-            String nodeVersion, String cluster, byte[] clusterId, long time, List<String> queryNodes) {
+            String nodeVersion, String cluster, byte[] clusterId, long time, List<String> queryNodes,
+            boolean isImpaired) {
         static Welcome read(Input in) throws Malformed {
             return new Welcome(in.u8(), in.i64(), in.u32(), in.u32(), in.u32(), in.string16(), in.string16(),
-                    in.string16(), in.raw(16), in.i64(), addresses(in));
+                    in.string16(), in.raw(16), in.i64(), addresses(in), !in.isAtEnd() && in.u8() == 1);
         }
 
         /** Throws for a node without this feature: orders and groups, the alphabet, erasures, or 0 for none. */

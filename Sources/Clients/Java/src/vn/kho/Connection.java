@@ -48,6 +48,14 @@ final class Connection {
     /** When the node last sent something, or began to owe an answer. */
     private volatile long lastHeard = System.nanoTime();
     private boolean askedForSign;
+    /** When the PING was sent, or its PONG was last found overdue. */
+    private long askedAt;
+    /** When large requests have arrived even over a link of 1 MB/s. A PING waits behind them. */
+    private long uploadEnd = System.nanoTime();
+    /** Whether a PONG is overdue, and nothing else has come either. */
+    volatile boolean isSilent;
+    /** Whether the node has sent GOAWAY. It may still work. */
+    volatile boolean wasSentAway;
 
     /**
      * @param tls connected, and its peer checked
@@ -141,12 +149,12 @@ final class Connection {
         Pending receiver = null;
         lock.lock();
         try {
-            lastHeard = System.nanoTime();
-            askedForSign = false;
+            endSilence();
             switch (state.receive(frame.opcode, frame.flags, frame.stream)) {
                 case ANSWER -> receiver = receiver(frame);
                 case PONG -> { }
                 case GO_AWAY -> {
+                    wasSentAway = true;
                     hasRoom.signalAll();
                     closeIfDrained();
                 }
@@ -264,8 +272,7 @@ final class Connection {
             }
             if (state.underWay() == 1) {
                 // Silence from before says nothing.
-                lastHeard = System.nanoTime();
-                askedForSign = false;
+                endSilence();
             }
             return pending[stream] = new Pending(stream, isScan, credit);
         } catch (InterruptedException e) {
@@ -283,6 +290,9 @@ final class Connection {
         lock.lock();
         try {
             if (state.isClosed()) return;
+            if (next.frame.length > WRITE_BYTES) {
+                uploadEnd += Math.max(0, System.nanoTime() + 1_000L * next.frame.length - uploadEnd);
+            }
             outgoing.add(next);
             hasOutput.signal();
         } finally {
@@ -362,20 +372,28 @@ final class Connection {
 
     // Ends.
 
-    /** Looks after a node that says nothing; called again and again. */
-    void tick(long now) {
+    /** Looks after a node that says nothing; called again and again. Returns whether other nodes should be tried. */
+    boolean tick(long now, long overdueNanos) {
+        boolean fallsSilent = false;
         String failure = null;
         lock.lock();
         try {
-            if (state.isClosed()) return;
+            if (state.isClosed()) return false;
             if (welcome == null) {
                 if (now - greetBy > 0) failure = "the node accepted the connection and did not greet in time";
             } else if (state.underWay() > 0) {
                 long silence = now - lastHeard;
                 if (silence > 2 * silenceNanos) {
                     failure = "the node stopped answering";
-                } else if (silence > silenceNanos && !askedForSign) {
+                } else if (askedForSign) {
+                    fallsSilent = now - askedAt > overdueNanos && now - uploadEnd >= 0;
+                    if (fallsSilent) {
+                        isSilent = true;
+                        askedAt = now;
+                    }
+                } else if (silence > Math.min(silenceNanos, overdueNanos)) {
                     askedForSign = true;
+                    askedAt = now;
                     outgoing.add(new Outgoing(Frame.bytes(Opcode.PING, 0, Requests.ping(now)), null));
                     hasOutput.signal();
                 }
@@ -385,6 +403,13 @@ final class Connection {
             lock.unlock();
         }
         if (failure != null) end(failure);
+        return fallsSilent;
+    }
+
+    private void endSilence() {
+        lastHeard = System.nanoTime();
+        if (askedForSign) isSilent = false;
+        askedForSign = false;
     }
 
     /** Scans whose reader takes nothing would keep their streams for ever. */

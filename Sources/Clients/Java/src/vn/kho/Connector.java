@@ -3,10 +3,8 @@ package vn.kho;
 import java.io.IOException;
 import java.security.cert.CertificateException;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.HashMap;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Map;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -23,19 +21,23 @@ final class Connector {
         volatile KhoException refusal;
     }
 
+    /** A node to dial, and the connection whose cluster it must have; null for any. */
+    private record Candidate(String node, Connection like) {}
+
+    /** Why a client tries other nodes while it has a connection. */
+    private enum Move { SILENT, IMPAIRED, NOT_PREFERRED }
+
     /** How often the certificate files are read while there is a connection. */
     private static final long RELOAD_NANOS = 5_000_000_000L;
 
     final CertificateFiles files;
-    private final Settings settings;
+    private final NodeChoice choice;
     private final Dialler dialler;
     private final long silenceNanos;
 
     // Guarded by this.
-    private final List<String> learned = new ArrayList<>();
-    /** When each node was tried last, so that the one which was left alone for longest is the next. */
-    private final Map<String, Long> tried = new HashMap<>();
-    private long tries;
+    /** Whether other nodes are being tried because the one in use is silent. */
+    private boolean isSearching;
     private Round round;
     private volatile Connection current;
     private volatile boolean isClosed;
@@ -46,7 +48,7 @@ final class Connector {
     private Thread watch;
 
     Connector(Settings settings) {
-        this.settings = settings;
+        choice = new NodeChoice(settings.nodes());
         files = new CertificateFiles(settings);
         dialler = new Dialler(settings);
         silenceNanos = settings.silence().toNanos();
@@ -56,7 +58,7 @@ final class Connector {
     Connection connection(long deadline) throws Stopped {
         Connection ready = current;
         if (ready != null && ready.isUsable()) return ready;
-        Round waited = round();
+        Round waited = round(deadline);
         try {
             if (!waited.isOver.await(deadline - System.nanoTime(), TimeUnit.NANOSECONDS)) {
                 throw new Stopped(Stopped.Why.TIMED_OUT, false, "no node was connected before the deadline"
@@ -71,18 +73,34 @@ final class Connector {
     }
 
     /** The round that is under way, or a new one. */
-    private synchronized Round round() throws Stopped {
+    private synchronized Round round(long deadline) throws Stopped {
         if (isClosed) throw new Stopped(Stopped.Why.CLOSED, false, "the client is closed");
         if (round != null && round.isOver.getCount() > 0) return round;
         if (round != null && round.connection != null && round.connection.isUsable()) return round;
-        return begin();
+        return begin(deadline);
     }
 
-    private synchronized Round begin() {
+    private synchronized Round begin(long deadline) {
+        List<Candidate> candidates = candidates(System.nanoTime());
         Round next = new Round();
         round = next;
-        start(() -> dial(next), "kho-read");
+        start(() -> dial(next, candidates, deadline), "kho-read");
         return next;
+    }
+
+    private synchronized List<Candidate> candidates(long now) {
+        boolean isWorking = current != null && current.isUsable();
+        if (current != null && !isWorking) choice.failed(current.address, now);
+        List<String> order = choice.order(now);
+        List<Candidate> candidates = new ArrayList<>();
+        if (isWorking) candidates.add(new Candidate(current.address, current));
+        // Nodes of the same cluster come first, unless they have failed. One that sent the client away still works.
+        for (String node : order) {
+            boolean isFirst = current != null && (current.wasSentAway || !choice.hasFailed(node, now));
+            if (isFirst) candidates.add(new Candidate(node, current));
+        }
+        if (!isWorking) order.forEach(node -> candidates.add(new Candidate(node, null)));
+        return candidates;
     }
 
     private static Thread start(Runnable body, String name) {
@@ -93,17 +111,24 @@ final class Connector {
     }
 
     /** Tries every node, and goes on as the reader of the first that answers. */
-    private void dial(Round round) {
+    private void dial(Round round, List<Candidate> candidates, long deadline) {
         StringBuilder reasons = new StringBuilder("no node answers");
         boolean areStrangers = true;
         Identity identity = files.reload();
-        for (String node : nodes()) {
+        while (!candidates.isEmpty()) {
+            Candidate candidate = candidates.remove(0);
+            String node = candidate.node;
+            // The nodes after this one keep half of the time.
+            long half = Math.max((deadline - System.nanoTime()) / 2, 1_000_000_000L);
+            boolean isLast = candidates.stream().allMatch(other -> other.node.equals(node));
             String reason;
             boolean isStranger = false;
             try {
-                Connection connection = dialler.dial(node, identity, this::watch);
+                Connection connection = connect(node, identity, isLast ? Long.MAX_VALUE : half, candidate.like);
+                if (connection == null) continue;
                 publish(round, connection);
                 lastFailure = null;
+                if (connection.welcome().isImpaired()) move(connection, Move.IMPAIRED, choice.order(System.nanoTime()));
                 Thread.currentThread().setName("kho-read " + node);
                 connection.read();
                 return;
@@ -117,6 +142,7 @@ final class Connector {
             } catch (Malformed e) {
                 reason = "protocol error: " + e.getMessage();
             }
+            candidates.removeIf(other -> other.node.equals(node));
             areStrangers &= isStranger;
             lastFailure = node + ": " + reason;
             reasons.append("; ").append(lastFailure);
@@ -127,22 +153,70 @@ final class Connector {
         round.isOver.countDown();
     }
 
-    /** Those that were given, then those that nodes named; of these first those that were not tried for longest. */
-    private synchronized List<String> nodes() {
-        List<String> nodes = new ArrayList<>(settings.nodes());
-        nodes.addAll(learned);
-        nodes.sort(Comparator.comparing(node -> tried.getOrDefault(node, 0L)));
-        return nodes;
+    /** Null for a node of another cluster than that of {@code like}: an old site may not be fenced yet. */
+    private Connection connect(String node, Identity identity, long nanosMax, Connection like)
+            throws IOException, Malformed {
+        Connection connection;
+        try {
+            connection = dialler.dial(node, identity, nanosMax, this::watch);
+        } catch (IOException | Malformed | KhoException e) {
+            choice.failed(node, System.nanoTime());
+            throw e;
+        }
+        if (like == null || Arrays.equals(like.welcome().clusterId(), connection.welcome().clusterId())) return connection;
+        connection.end("it belongs to another cluster");
+        return null;
+    }
+
+    /** Tries these nodes on a thread, which goes on as the reader of the first that is well. */
+    private synchronized void move(Connection old, Move why, List<String> nodes) {
+        if (isSearching && why == Move.SILENT || nodes.isEmpty()) return;
+        start(() -> {
+            Connection found = search(old, why, nodes);
+            if (found != null) found.read();
+        }, "kho-read");
+        if (why == Move.SILENT) isSearching = true;
+    }
+
+    private Connection search(Connection old, Move why, List<String> nodes) {
+        try {
+            for (String node : nodes) {
+                if (node.equals(old.address) || !isWanted(old, why)) continue;
+                try {
+                    Connection found = connect(node, files.reload(), Long.MAX_VALUE, old);
+                    if (found == null) continue;
+                    if (!found.welcome().isImpaired() && replace(old, found, why)) return found;
+                    found.end("the client stays at its node");
+                } catch (IOException | Malformed | KhoException e) {
+                    // The client has a connection, so no call needs the reason.
+                }
+            }
+            return null;
+        } finally {
+            synchronized (this) {
+                if (why == Move.SILENT) isSearching = false;
+            }
+        }
+    }
+
+    private synchronized boolean isWanted(Connection old, Move why) {
+        return current == old && old.isUsable() && round.isOver.getCount() == 0 && (why != Move.SILENT || old.isSilent);
+    }
+
+    private synchronized boolean replace(Connection old, Connection found, Move why) {
+        if (!isWanted(old, why)) return false;
+        round = new Round();
+        publish(round, found);
+        if (why != Move.NOT_PREFERRED) choice.failed(old.address, System.nanoTime());
+        if (why == Move.SILENT) {
+            choice.leftSilentNode(System.nanoTime());
+            old.end("the node stopped answering");
+        }
+        return true;
     }
 
     private synchronized void publish(Round round, Connection connection) {
-        tried.put(connection.address, ++tries);
-        learned.clear();
-        for (String node : connection.welcome().queryNodes()) {
-            boolean isNew = !settings.nodes().contains(node) && !learned.contains(node);
-            if (isNew && isAddress(node) && learned.size() < Limits.LEARNED_NODES) learned.add(node);
-        }
-        tried.keySet().removeIf(node -> !settings.nodes().contains(node) && !learned.contains(node));
+        choice.learn(connection.welcome().queryNodes());
         if (isClosed) connection.end("the client was closed");
         Connection old = current;
         current = connection;
@@ -151,22 +225,13 @@ final class Connector {
         round.isOver.countDown();
     }
 
-    private static boolean isAddress(String node) {
-        try {
-            Dialler.address(node);
-            return true;
-        } catch (KhoException e) {
-            return false;
-        }
-    }
-
     /** The next request goes to another node. What is under way on the connection is still answered. */
     void leave(Connection connection) {
         connection.retire();
     }
 
-    synchronized boolean hasAlternatives() {
-        return settings.nodes().size() + learned.size() > 1;
+    boolean hasAlternatives() {
+        return choice.hasAlternatives();
     }
 
     void close() {
@@ -197,14 +262,20 @@ final class Connector {
                 if (!identity.trustsAllOf(connection.identity)) connection.end("an authority is no longer trusted");
             }
             boolean isOutdated = current != null && current.isUsable() && current.identity != identity;
-            if (isOutdated && round.isOver.getCount() == 0) begin();
+            if (isOutdated && round.isOver.getCount() == 0) begin(System.nanoTime() + 2 * RELOAD_NANOS);
         }
+    }
+
+    /** Every few minutes, tries the nodes that were given before the one in use. */
+    void returnToPreferredNode(long now) {
+        Connection old = current;
+        if (old != null) move(old, Move.NOT_PREFERRED, choice.takePreferred(old.address, now));
     }
 
     private void keepWatch() {
         long reloaded = System.nanoTime();
         while (true) {
-            LockSupport.parkNanos(Math.min(silenceNanos, RELOAD_NANOS) / 4);
+            LockSupport.parkNanos(Math.min(silenceNanos, NodeChoice.FIRST_OVERDUE_NANOS) / 4);
             List<Connection> open;
             synchronized (this) {
                 all.removeIf(Connection::isOver);
@@ -215,10 +286,13 @@ final class Connector {
                 open = List.copyOf(all);
             }
             long now = System.nanoTime();
-            for (Connection connection : open) connection.tick(now);
+            for (Connection connection : open) {
+                if (connection.tick(now, choice.overdueNanos(now))) move(connection, Move.SILENT, choice.order(now));
+            }
             if (now - reloaded >= RELOAD_NANOS) {
                 reloaded = now;
                 replaceOutdated();
+                returnToPreferredNode(now);
             }
         }
     }

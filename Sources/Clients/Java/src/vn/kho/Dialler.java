@@ -44,9 +44,11 @@ final class Dialler {
      *
      * @param early gets the connection before the node has greeted, so that somebody else can give it up
      */
-    Connection dial(String node, Identity identity, Consumer<Connection> early) throws IOException, Malformed {
-        int timeout = (int) Math.min(settings.connectTimeout().toMillis(), Integer.MAX_VALUE);
-        long greetBy = System.nanoTime() + settings.connectTimeout().toNanos();
+    Connection dial(String node, Identity identity, long nanosMax, Consumer<Connection> early)
+            throws IOException, Malformed {
+        long nanos = Math.min(settings.connectTimeout().toNanos(), nanosMax);
+        int timeout = (int) Math.max(1, nanos / 1_000_000);
+        long greetBy = System.nanoTime() + nanos;
         InetSocketAddress address = address(node);
         Socket plain = connect(address, timeout);
         Connection connection = null;

@@ -2,6 +2,8 @@ package vn.kho;
 
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 
 /**
@@ -74,6 +76,7 @@ public final class Kho extends Caller implements AutoCloseable {
         private Duration silence = Duration.ofSeconds(2);
         private String program = "kho-java";
         private String version = "1";
+        private boolean spreads;
 
         private Builder(List<String> nodes) {
             if (nodes.isEmpty()) throw KhoException.invalid("there must be the address of a node");
@@ -107,10 +110,19 @@ public final class Kho extends Caller implements AutoCloseable {
 
         /**
          * After how long without a word a node that owes an answer is asked for a sign of life; after as long again the
-         * client goes to another. 2 s if nothing is said.
+         * client goes to another, or sooner if that one answers. 2 s if nothing is said.
          */
         public Builder silence(Duration silence) {
             this.silence = checked("a silence", silence);
+            return this;
+        }
+
+        /**
+         * Prefers the nodes in a random order, so that many clients share them. Leave it off if they include another
+         * site.
+         */
+        public Builder spread() {
+            spreads = true;
             return this;
         }
 
@@ -131,7 +143,9 @@ public final class Kho extends Caller implements AutoCloseable {
          */
         public Kho open() {
             if (certificate == null) throw KhoException.invalid("a client needs a certificate: see identity");
-            return new Kho(new Settings(nodes, certificate, key, authority, deadline, connectTimeout, silence, program,
+            List<String> order = new ArrayList<>(nodes);
+            if (spreads) Collections.shuffle(order);
+            return new Kho(new Settings(order, certificate, key, authority, deadline, connectTimeout, silence, program,
                     version));
         }
     }

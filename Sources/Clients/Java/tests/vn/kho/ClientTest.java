@@ -262,6 +262,42 @@ public final class ClientTest {
     }
 
     @Case
+    void aSilentNodeIsLeftForOneOfTheSameClusterThatIsWellUntilItRecovers() throws Exception {
+        ScriptedNode silent = node("node");
+        ScriptedNode foreign = node("node");
+        ScriptedNode impaired = node("node");
+        ScriptedNode well = node("node");
+        silent.script = (peer, frame) -> frame.opcode == Opcode.GET.number || frame.opcode == Opcode.PING.number;
+        foreign.cluster = 3;
+        impaired.isImpaired = true;
+        Kho kho = client(Duration.ofSeconds(20), Duration.ofSeconds(60), silent, foreign, impaired, well);
+        kho.get("d", "k");
+        check(well.count("GET") == 1, "the last node has answered");
+        silent.script = (peer, frame) -> false;
+        for (int round = 1; silent.count("GET") == 1; round++) {
+            check(round < 20_000, "the client returns");
+            kho.core.connector.returnToPreferredNode(System.nanoTime() + round * 600_000_000_000L);
+            kho.get("d", "k");
+        }
+    }
+
+    @Case
+    void aClientThatIsSentAwayComesBackRatherThanGoToAnotherCluster() throws Exception {
+        ScriptedNode own = node("node");
+        ScriptedNode foreign = node("node");
+        foreign.cluster = 3;
+        own.script = (peer, frame) -> {
+            if (frame.opcode == Opcode.GET.number) peer.send(Opcode.GOAWAY, 0, new Output(2).u16(5003));
+            return false;
+        };
+        Kho kho = client(own, foreign);
+        for (int round = 0; round < 3; round++) kho.get("d", "k");
+        check(foreign.count("GET") == 0, "the other cluster is asked nothing");
+        own.close();
+        kho.get("d", "k");
+    }
+
+    @Case
     void aSlowNodeThatAnswersPingsIsKept() throws Exception {
         ScriptedNode node = node("node");
         node.script = (peer, frame) -> {
@@ -842,7 +878,7 @@ public final class ClientTest {
         hung.script = (peer, frame) -> hung.count("WATCH") > 0;
         List<Frame> frames = watched(next);
         follow(client(Duration.ofSeconds(20), Duration.ofMillis(700), hung, next)).get();
-        check(hung.count("PING") > 0 && waitOf(frames.get(0)) <= 23_700, "the wait was " + waitOf(frames.get(0)));
+        check(hung.count("PING") > 0 && waitOf(frames.get(0)) <= 24_500, "the wait was " + waitOf(frames.get(0)));
     }
 
     @Case

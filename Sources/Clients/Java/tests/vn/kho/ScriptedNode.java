@@ -25,6 +25,8 @@ final class ScriptedNode implements AutoCloseable {
     final List<Peer> peers = new CopyOnWriteArrayList<>();
     volatile Script script = (peer, frame) -> false;
     volatile List<String> others = List.of();
+    volatile long cluster = 2;
+    volatile boolean isImpaired;
     volatile int handles = 1_024;
     volatile long features = Requests.FEATURES;
     volatile long policy = 10;
@@ -126,9 +128,10 @@ final class ScriptedNode implements AutoCloseable {
             switch (opcode) {
                 case HELLO -> {
                     Output body = new Output(256).u8(1).u64(features).u32(Limits.FRAME_BYTES).u32(64).u32(handles)
-                            .string16("n1").string16("1").string16("test").u64(1).u64(2).u64(System.currentTimeMillis())
+                            .string16("n1").string16("1").string16("test").u64(1).u64(cluster).u64(System.currentTimeMillis())
                             .u16(others.size());
                     for (String other : others) body.string16(other);
+                    if (isImpaired) body.u8(1);
                     send(Opcode.WELCOME, 0, body);
                 }
                 case BIND -> {

@@ -1,0 +1,49 @@
+import Core
+
+/// Which node a client tries next, and how soon it leaves a silent one: "Choosing a node" in the protocol. A pure value.
+struct NodeChoice {
+    /// For how long a failure or a move is remembered.
+    private static let memoryMilliseconds: UInt64 = 60_000
+    private static let firstOverdueMilliseconds: UInt64 = 250
+    private static let returnMilliseconds: UInt64 = 300_000
+
+    private let endpoints: [Endpoint]
+    /// The latest last.
+    private var failures: [(endpoint: Endpoint, until: MonotonicTime)] = []
+    private var moves: (count: Int, until: MonotonicTime) = (0, MonotonicTime(nanoseconds: 0))
+    private var returnAt: MonotonicTime = MonotonicTime(nanoseconds: 0)
+
+    init(_ endpoints: [Endpoint]) { self.endpoints = endpoints }
+
+    /// The given order, but with those last that have failed lately.
+    func order(at now: MonotonicTime) -> [Endpoint] {
+        let failed = failures.filter { now < $0.until }.map(\.endpoint)
+        return endpoints.filter { !failed.contains($0) } + failed
+    }
+
+    func hasFailed(_ endpoint: Endpoint, at now: MonotonicTime) -> Bool {
+        failures.contains { $0.endpoint == endpoint && now < $0.until }
+    }
+
+    mutating func failed(_ endpoint: Endpoint, at now: MonotonicTime) {
+        failures.removeAll { $0.endpoint == endpoint }
+        failures.append((endpoint, now.adding(milliseconds: Self.memoryMilliseconds)))
+        if returnAt <= now { returnAt = now.adding(milliseconds: Self.returnMilliseconds) }
+    }
+
+    /// When an answer, and then a PONG, is overdue. It doubles with each move: the client's own link may be the slow part.
+    func overdueMilliseconds(at now: MonotonicTime) -> UInt64 {
+        Self.firstOverdueMilliseconds << (now < moves.until ? min(moves.count, 8) : 0)
+    }
+
+    mutating func leftSilentNode(at now: MonotonicTime) {
+        moves = (now < moves.until ? moves.count + 1 : 1, now.adding(milliseconds: Self.memoryMilliseconds))
+    }
+
+    /// The endpoints that were given before this one, if it is time to try them again.
+    mutating func takePreferred(to current: Endpoint, at now: MonotonicTime) -> [Endpoint] {
+        guard now >= returnAt else { return [] }
+        returnAt = now.adding(milliseconds: Self.returnMilliseconds)
+        return Array(endpoints.prefix { $0 != current })
+    }
+}
