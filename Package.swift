@@ -298,7 +298,7 @@ let tools: [Target] = [
             "Console", "AdminClient", "AdminWire", "KhoClient", "Records", "Configuration", "JSON", "Core", "BenchLoad",
             "Faults", "Harness",
         ], exclude: ["Files"], settings: unoptimizedInTests),
-    module("Cluster/Faults", uses: ["Core", "Harness"], settings: unoptimizedInTests),
+    module("Cluster/Faults", uses: ["Core", "Harness"], exclude: ["Preload"], settings: unoptimizedInTests),
     module("Cluster/Checks", uses: ["Core"]),
     module("Cluster/Harness", uses: ["LocalCluster"], settings: unoptimized),
 
@@ -555,7 +555,7 @@ if chosen == ["kho-fuzz"], let replay = package.targets.first(where: { $0.name =
             name: "kho-fuzz", dependencies: replay.dependencies.dropLast(), path: replay.path,
             exclude: ["README.md", "run", "Cases", "ReplayTests.swift"], swiftSettings: common,
             linkerSettings: [.unsafeFlags(fuzzer)]))
-    for target in package.targets { target.swiftSettings?.append(.unsafeFlags(fuzzer + ["-O"])) }
+    for target in package.targets { target.swiftSettings?.append(.unsafeFlags(fuzzer + ["-O", "-Xfrontend", "-gline-tables-only"])) }
 }
 
 // `swift build` takes one `--product` or builds all, and `--build-tests` builds every test. So the rest is left out here.

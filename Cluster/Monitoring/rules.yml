@@ -47,7 +47,8 @@ groups:
             {{- else if eq $alarm "OUT_OF_SPACE" }}its disk or its state is full, and it waits for space
             {{- else if eq $alarm "CLOCK" }}the clocks disagree with each other or with the log's time
             {{- else if eq $alarm "AUDIT" }}its audit file cannot be written, or was moved, removed or truncated
-            {{- else if eq $alarm "SLOW_DISK" }}one in a hundred syncs of its log takes longer than 50 ms
+            {{- else if eq $alarm "SLOW_DISK" }}one in a hundred syncs of its log takes longer than 50 ms, or a sync hangs
+            {{- else if eq $alarm "IMPAIRED" }}it is much slower than another node, to which it passes its work
             {{- else if eq $alarm "TOKENS" }}tokens are refused whose issuer's key is not registered
             {{- else if eq $alarm "DEAF" }}these members do not answer it, which leads:
             {{- range query "kho_member_follows == 0" | sortByLabel "member" }} {{ .Labels.member }}{{ end }}

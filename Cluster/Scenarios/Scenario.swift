@@ -153,6 +153,8 @@ package enum FaultKind: String, Sendable, CaseIterable {
     case reset
     /// Cut off, killed and started again behind the cut: the others hold connections to a process that is gone.
     case halfOpen = "half-open"
+    /// Each of its syncs takes `amount` milliseconds longer.
+    case slowDisk = "slow-disk"
     /// Its disk is full.
     case diskFull = "disk-full"
     /// Killed, `amount` bits of its files flipped, and started again.

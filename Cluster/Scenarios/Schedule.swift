@@ -74,7 +74,9 @@ package struct Schedule: Equatable, Sendable {
 
     private static func amount(_ kind: FaultKind, _ random: inout SeededRandom) -> Int {
         switch kind {
-        case .slow: 20 + Int(random.next() % 180)
+        // Evenly by orders of magnitude: 1 ms to 1 s, and 10 ms to 10 s.
+        case .slow: 1 << Int(random.next() % 11)
+        case .slowDisk: 10 << Int(random.next() % 11)
         case .throttle: 20_000 + Int(random.next() % 200_000)
         case .damage: 1 + Int(random.next() % 4)
         case .damageVoter: 40

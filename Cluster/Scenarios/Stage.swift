@@ -27,6 +27,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
     package private(set) var networkName = "plain"
     package private(set) var disks: [String: SmallDisk] = [:]
     private(set) var clocks: [String: FakeClock] = [:]
+    private(set) var slowDisks: [String: SlowDisk] = [:]
     private var fakedProcesses: [Int32] = []
     private var administrators: [String: AdminClient] = [:]
     /// Query nodes that are not started at first.
@@ -92,6 +93,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
         spares = Array(queryNames.dropFirst(scenario.query))
         try makeNetwork(names)
         if kinds.contains(.clock) { for name in names { clocks[name] = try FakeClock(file: "\(folder)/\(name).clock") } }
+        if kinds.contains(.slowDisk) { for name in names { slowDisks[name] = try SlowDisk(of: name, in: folder) } }
         cluster.placement = placement()
         try cluster.makeAuthority()
         try cluster.makeNodes(storage: storageCount, query: scenario.query + spareCount)
@@ -127,7 +129,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
     }
 
     private func placement() -> (String) -> LocalCluster.Placement {
-        let clocks = clocks
+        let clocks = clocks, slowDisks = slowDisks
         let namespaces = network as? Namespaces
         let ports = (network as? Proxy)?.ports ?? [:]
         // `kho cluster restart` ends only nodes that have a service manager. In a year the run is that manager.
@@ -136,6 +138,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
             var placement = namespaces?.placement(of: name) ?? LocalCluster.Placement()
             placement.advertisedPeer = ports[name].map { "127.0.0.1:\($0)" }
             if let clock = clocks[name] { placement.environment = clock.environment }
+            placement.environment.merge(slowDisks[name]?.environment ?? [:]) { $0 + ":" + $1 }
             placement.environment["NOTIFY_SOCKET"] = manager
             return placement
         }

@@ -90,6 +90,9 @@ import KhoClient
         case .pause:
             hasBegun = isSomeRunning(nodes)
             for name in nodes { signal(name, SIGSTOP) }
+        case .slowDisk:
+            hasBegun = isSomeRunning(nodes)
+            for name in nodes { try stage.slowDisks[name]?.set(milliseconds: occurrence.amount) }
         case .stop:
             hasBegun = isSomeRunning(nodes)
             for name in nodes { await stop(name) }
@@ -343,6 +346,7 @@ import KhoClient
         switch fault.kind {
         case .kill, .stop: for name in fault.nodes { try restart(name) }
         case .pause: for name in fault.nodes { signal(name, SIGCONT) }
+        case .slowDisk: for name in fault.nodes { try stage.slowDisks[name]?.set(milliseconds: 0) }
         case .clock:
             for name in fault.nodes { try stage.clocks[name]?.set(milliseconds: 0) }
             if watch.endsMovedClock() { tally.isToldOfClocks = true }

@@ -42,7 +42,7 @@ from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final, Literal, NoReturn, TypeVar
 
-__version__ = "0.6.0"
+__version__ = "0.7.0"
 
 __all__ = [
     "Action",
@@ -913,6 +913,7 @@ class _Welcome:
     cluster_id: bytes
     time: int
     query_nodes: tuple[str, ...]
+    impaired: bool = False
 
     @classmethod
     def decoded(cls, data: bytes) -> _Welcome:
@@ -921,7 +922,7 @@ class _Welcome:
         names = body.text(), body.text(), body.text()
         cluster_id, now = body.take(16), body.signed(8)
         nodes = tuple(body.text() for _ in range(body.number(2))) if body.rest >= 2 else ()
-        return cls(*head, *names, cluster_id, now, nodes)
+        return cls(*head, *names, cluster_id, now, nodes, body.rest >= 1 and body.number(1) == 1)
 
 
 class _Info(tuple[int, int, int, int, int]):
@@ -1400,7 +1401,12 @@ class _Connection:
         #: Why it takes no more requests, once it does not.
         self._end: _Lost | None = None
         self._heard = time.monotonic()
-        self._asked = False
+        #: When a PING was sent since then, or its PONG was last found overdue.
+        self._pinged: float | None = None
+        #: Whether its PONG is overdue, and whether the node has sent GOAWAY.
+        self.is_silent = self.was_sent_away = False
+        #: Is told of silence, while it knows other nodes. Weak, so that a forgotten client closes its sockets.
+        self.cluster: Callable[[], _Cluster | None] = lambda: None
         #: By a token's digest: handle and principal.
         self.bound: dict[bytes, tuple[bytes, str]] = {}
         self._in, self._out = ssl.MemoryBIO(), ssl.MemoryBIO()
@@ -1509,7 +1515,7 @@ class _Connection:
                 raise _throttled()
             if not self._requests:
                 # Silence from before says nothing.
-                self._heard, self._asked = time.monotonic(), False
+                self._end_silence()
             request = self._requests[stream] = _Request(stream)
         self._send(opcode, stream, body, until)
         return request
@@ -1612,7 +1618,7 @@ class _Connection:
                 rest = rest[self._socket.send(rest) :]
                 if was_full:
                     # The node takes bytes, which is a sign of life.
-                    self._heard, self._asked = time.monotonic(), False
+                    self._end_silence()
             except BlockingIOError:
                 was_full = True
                 # A node that has much to say takes nothing until somebody listens.
@@ -1656,26 +1662,36 @@ class _Connection:
                     request.turn.notify()
                     return
 
+    def _end_silence(self) -> None:
+        self._heard, self._pinged, self.is_silent = time.monotonic(), None, False
+
     def _await_bytes(self, until: float) -> bool:
         """Whether bytes have come. Sends PING to a node that is silent. One thread at a time."""
+        cluster, heard, pinged = self.cluster(), self._heard, self._pinged
+        overdue = self._silence if cluster is None else min(self._silence, cluster.choice.overdue())
+        patience = (pinged or heard) + overdue
+        if self._ready(min(until, patience) - time.monotonic()):
+            return True
         now = time.monotonic()
-        patience = self._heard + self._silence * (2 if self._asked else 1)
-        if not self._ready(min(until, patience) - now):
-            now = time.monotonic()
-            if now >= patience and self._state.phase != "greeting" and self._requests:
-                if self._asked:
-                    raise _Lost("the node stopped answering", True)
-                self._asked = True
-                # PING cannot pass a frame that is stuck. That says nothing of the requests that were sent before.
-                with contextlib.suppress(_TimedOut):
-                    self._send(_PING, 0, bytes(8), min(until, now + 1))
+        if now < patience or self._heard != heard or self._state.phase == "greeting" or not self._requests:
             return False
-        return True
+        if pinged is not None and now >= heard + 2 * self._silence:
+            raise _Lost("the node stopped answering", True)
+        self._pinged = now
+        if pinged is None:
+            # PING cannot pass a frame that is stuck. That says nothing of the requests that were sent before.
+            with contextlib.suppress(_TimedOut):
+                self._send(_PING, 0, bytes(8), min(until, now + 1))
+        else:
+            self.is_silent = True
+            if cluster is not None:
+                cluster.move(self, if_silent=True)
+        return False
 
     def _read(self) -> None:
         """Hands out the frames in the bytes that have come. One thread at a time."""
         data = self._socket.recv(1 << 18)
-        self._heard, self._asked = time.monotonic(), False
+        self._end_silence()
         if not data:
             raise _Lost("the node closed the connection", True)
         parts, closed = [], False
@@ -1722,8 +1738,10 @@ class _Connection:
             elif verdict == "connectionError":
                 error = _error(data)
                 raise _Lost(str(error), True, error)
-            elif verdict == "goAway" and self._state.drained:
-                self._finish(_Lost("the node takes no new requests on this connection", False))
+            elif verdict == "goAway":
+                self.was_sent_away = True
+                if self._state.drained:
+                    self._finish(_Lost("the node takes no new requests on this connection", False))
 
     def _finish(self, why: _Lost) -> None:
         """Ends the connection; the lock is held."""
@@ -2591,6 +2609,53 @@ def _decoded(decode: Any, *arguments: Any) -> Any:
         raise KhoError(str(error), error.number) from None
 
 
+class _NodeChoice:
+    """Which node a client tries next, and how soon it leaves a silent one: "Choosing a node" in the protocol."""
+
+    _MEMORY_SECONDS = 60
+    _RETURN_SECONDS = 300
+
+    def __init__(self, given: list[str]) -> None:
+        self._given = given
+        #: Those that were given, then those that nodes have named.
+        self.addresses = list(given)
+        self._failed_until: dict[str, float] = {}
+        self._moves, self._moves_until, self._return_at = 0, 0.0, 0.0
+
+    def learn(self, named: Iterable[str]) -> None:
+        self.addresses = self._given + [node for node in named if node not in self._given and _is_address(node)]
+
+    def order(self) -> list[str]:
+        """Those that have failed lately come last."""
+        now = time.monotonic()
+        return sorted(self.addresses, key=lambda address: max(now, self._failed_until.get(address, 0)))
+
+    def failed(self, address: str) -> None:
+        now = time.monotonic()
+        self._failed_until[address] = now + self._MEMORY_SECONDS
+        if self._return_at <= now:
+            self._return_at = now + self._RETURN_SECONDS
+
+    def has_failed(self, address: str) -> bool:
+        return time.monotonic() < self._failed_until.get(address, 0)
+
+    def overdue(self) -> float:
+        """The seconds after which an answer, and then a PONG, is overdue. They double with each move, since the
+        client's own link may be the slow part."""
+        return 0.25 * (1 << min(self._moves, 8) if time.monotonic() < self._moves_until else 1)
+
+    def left_silent_node(self) -> None:
+        now = time.monotonic()
+        self._moves, self._moves_until = self._moves + 1 if now < self._moves_until else 1, now + self._MEMORY_SECONDS
+
+    def take_preferred(self, current: str) -> list[str]:
+        """The addresses that were given before this one, if it is time to try them again."""
+        if time.monotonic() < self._return_at:
+            return []
+        self._return_at = time.monotonic() + self._RETURN_SECONDS
+        return list(itertools.takewhile(lambda address: address != current, self._given))
+
+
 class _Cluster:
     """The way to a cluster that all callers of a client share: one connection, kept and made anew, and the sessions of
     writes."""
@@ -2613,8 +2678,10 @@ class _Cluster:
         self._current: _Connection | None = None
         #: Those that were left too: a call may still wait on one.
         self._connections: weakref.WeakSet[_Connection] = weakref.WeakSet()
-        self._addresses = list(self._nodes)
-        self._next = 0
+        self.choice = _NodeChoice(self._nodes)
+        #: The newest connection, until its successor is dialled.
+        self._last: _Connection | None = None
+        self._searching = threading.Lock()
         #: Rounds in which no node could be connected, and what the last one found.
         self._rounds = 0
         self._failure: KhoError = Unavailable("no node answers")
@@ -2625,13 +2692,13 @@ class _Cluster:
     def close(self) -> None:
         with self._guard:
             self._closed = True
-            connections, self._current = list(self._connections), None
+            connections, self._current, self._last = list(self._connections), None, None
         for connection in connections:
             connection.close()
 
     @property
     def has_others(self) -> bool:
-        return len(self._addresses) > 1
+        return len(self.choice.addresses) > 1
 
     def connection(self, attempt: _Attempt) -> _Connection:
         """The connection, made if there is none: every address is tried once, then again until the deadline."""
@@ -2684,40 +2751,109 @@ class _Cluster:
                 old.close("an authority is no longer trusted")
             elif old.identity is not identity:
                 # The call keeps half of its time, and begins with the node that is known to answer.
-                if old.address in self._addresses:
-                    self._next = self._addresses.index(old.address)
                 now = time.monotonic()
-                if self._dial(now + min(self.settings.connect_timeout, (attempt.until - now) / 2)) is not None:
+                if self._dial(now + min(self.settings.connect_timeout, (attempt.until - now) / 2), old) is not None:
                     old.leave()
+            elif preferred := self.choice.take_preferred(old.address):
+                self.move(old, preferred)
         finally:
             self._reload_at = time.monotonic() + _RELOAD_SECONDS
             self._dialling.release()
 
-    def _dial(self, until: float) -> _Connection | None:
-        reasons, refusal = [], None
-        identity = self.reload()
-        for place in range(len(self._addresses)):
-            address = self._addresses[(self._next + place) % len(self._addresses)]
+    def move(self, old: _Connection, preferred: list[str] | None = None, if_silent: bool = False) -> None:
+        """Tries other nodes on a thread, so that no call waits for that."""
+        # A process that can start no thread stays where it is.
+        with contextlib.suppress(RuntimeError):
+            threading.Thread(target=self._move, args=(old, preferred, if_silent), name="kho-move", daemon=True).start()
+
+    def _move(self, old: _Connection, preferred: list[str] | None, if_silent: bool) -> None:
+        """Goes to the first node that is of the same cluster and well: an old site may not be fenced yet."""
+        if if_silent and not self._searching.acquire(blocking=False):
+            return
+        try:
+            for address in preferred or self.choice.order():
+                if address == old.address or self._current is not old or if_silent and not old.is_silent:
+                    continue
+                try:
+                    new = self._connect(address, self._identity, self.settings.connect_timeout, old)
+                except (_Lost, _TimedOut, _Violation, OSError):
+                    continue
+                if new is None:
+                    continue
+                if new.welcome.impaired or if_silent and not old.is_silent or not self._use(new, instead_of=old):
+                    new.close()
+                    continue
+                if preferred is None:
+                    self.choice.failed(old.address)
+                if not if_silent:
+                    return old.leave()
+                self.choice.left_silent_node()
+                return old.close("the node stopped answering")
+        finally:
+            if if_silent:
+                self._searching.release()
+
+    def _connect(
+        self, address: str, identity: _Identity, seconds: float, like: _Connection | None
+    ) -> _Connection | None:
+        """None for a node of another cluster than that of `like`."""
+        try:
+            connection = _Connection(address, identity, self.settings, time.monotonic() + seconds)
+        except (_Lost, _TimedOut, _Violation, OSError):
+            self.choice.failed(address)
+            raise
+        if like is not None and connection.welcome.cluster_id != like.welcome.cluster_id:
+            connection.close()
+            return None
+        return connection
+
+    def _use(self, connection: _Connection, instead_of: _Connection | None = None) -> bool:
+        with self._guard:
+            if self._closed or instead_of is not None and self._current is not instead_of:
+                return False
+            self.choice.learn(connection.welcome.query_nodes)
+            if self.has_others:
+                connection.cluster = weakref.ref(self)
+            self._current = self._last = connection
+            self._connections.add(connection)
+            return True
+
+    def _attempts(self, working: _Connection | None) -> list[tuple[str, _Connection | None]]:
+        """The addresses to dial, each with the connection whose cluster it must have."""
+        if working is not None:
+            return [(each, working) for each in sorted(self.choice.order(), key=lambda each: each != working.address)]
+        last, self._last = self._last, None
+        if last is not None:
+            self.choice.failed(last.address)
+        order = self.choice.order()
+        # Nodes of the same cluster come first, unless they have failed. One that sent the client away still works.
+        first = [each for each in order if last and (last.was_sent_away or not self.choice.has_failed(each))]
+        return [*((each, last) for each in first), *((each, None) for each in order)]
+
+    def _dial(self, until: float, working: _Connection | None = None) -> _Connection | None:
+        reasons: list[str] = []
+        identity, attempts, refusal = self.reload(), self._attempts(working), None
+        while attempts and ((left := until - time.monotonic()) > 0 or not reasons):
+            address, like = attempts.pop(0)
+            # The addresses after this one keep half of the time.
+            if any(other != address for other, _ in attempts):
+                left = min(left, max(1, left / 2))
             try:
-                connection = _Connection(
-                    address, identity, self.settings, min(until, time.monotonic() + self.settings.connect_timeout)
-                )
+                connection = self._connect(address, identity, min(left, self.settings.connect_timeout), like)
             except (_Lost, _TimedOut, _Violation, OSError) as error:
                 reasons.append(f"{address}: {_reason(error)}")
                 if isinstance(error, _Lost) and error.error is not None and error.error._retry == _NEVER:
                     refusal = error.error
+                attempts = [each for each in attempts if each[0] != address]
                 continue
-            self._addresses = self._nodes + [
-                node for node in connection.welcome.query_nodes if node not in self._nodes and _is_address(node)
-            ]
-            self._next = self._addresses.index(address) + 1 if address in self._addresses else 0
-            with self._guard:
-                if not self._closed:
-                    self._current = connection
-                    self._connections.add(connection)
-                    return connection
-            connection.close()
-            return None
+            if connection is None:
+                continue
+            if not self._use(connection):
+                connection.close()
+                return None
+            if connection.welcome.impaired and self.has_others:
+                self.move(connection)
+            return connection
         if refusal is None:
             refusal = Unavailable("no node answers: " + "; ".join(reasons) + self.fault)
             refusal._retry = _LATER
@@ -2756,7 +2892,8 @@ class Client(Caller):
 
     `deadline`: seconds that a call may last, retries included. `connect_timeout`: seconds for connecting to one node.
     `silence`: a node that owes an answer and says nothing for so many seconds is asked for a sign of life, and left
-    after as many more.
+    after as many more; sooner if another node answers. `spread`: prefer the nodes in a random order, so that many
+    clients share them. Leave it off if they include another site.
     """
 
     def __init__(
@@ -2771,8 +2908,11 @@ class Client(Caller):
         silence: float = 2,
         program: str = "kho.py",
         program_version: str = "1",
+        spread: bool = False,
     ) -> None:
         addresses = [nodes] if isinstance(nodes, str) else list(nodes)
+        if spread:
+            random.SystemRandom().shuffle(addresses)
         if not addresses:
             raise Invalid("there must be the address of a node")
         for node in addresses:

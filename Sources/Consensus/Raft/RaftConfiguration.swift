@@ -28,6 +28,8 @@ package struct RaftConfiguration: Sendable {
     package var inflightAppendsMax = Limits.inflightAppends
     package var inflightBytesMax = Limits.inflightBytes
     package var uncommittedBytesMax = Limits.uncommittedBytes
+    /// A node's default election timeout grows to 3.2 s.
+    package var timeoutDoublingsMax: Int = 4
     package var waitingReadsMax = 100_000
     package var promotionEntriesMax = Limits.promotionEntries
     package var logTimeIdleMilliseconds = Limits.logTimeIdleMilliseconds

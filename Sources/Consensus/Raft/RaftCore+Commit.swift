@@ -40,6 +40,7 @@ extension RaftCore {
         invariant(index > commitIndex && index <= log.lastIndex, "commit index \(index) after \(commitIndex), log through \(log.lastIndex)")
         commitIndex = index
         verifiedIndex = max(verifiedIndex, index)
+        if backoff.fruitlessTerms > 0, hasCommittedInTerm { backoff.fruitlessTerms = 0 }
         if memberships.commit(index), role != .leader { membershipMayHaveChanged() }
     }
 }

@@ -12,10 +12,20 @@ extension RaftCore {
         electionTimeout = configuration.electionTicks + draws.below(configuration.electionTicks)
     }
 
+    var backoffTicks: Int { backoff.ticks(by: configuration) }
+
+    /// Gives a campaign the time that its votes need. The draw keeps rivals apart by as much.
+    private mutating func awaitCampaign() {
+        let ticks = backoffTicks
+        campaignGrace = ticks == 0 ? 0 : ticks + draws.below(ticks)
+    }
+
     mutating func tickFollower() {
+        // A vote leaves when it is on the disk, and its time starts then.
+        guard leader != .none || isHardStateDurable else { return }
         electionElapsed += 1
         tickHolder()
-        guard electionElapsed >= campaignTicks else { return }
+        guard electionElapsed >= campaignTicks + campaignGrace else { return }
         if memberships.mayLead(id, configuration.incarnation) {
             // A promise may last longer than the wait for a leader.
             if isBound { return }
@@ -34,6 +44,8 @@ extension RaftCore {
         role = .preCandidate
         follow(.none)
         resetElectionTimer()
+        // Asking again loses nothing, since a late answer counts for the next round too.
+        campaignGrace = 2 * backoff.delayTicks
         ballots = []
         for voter in otherVoters { send(.preVote(last: log.last), to: voter, term: Term(term.rawValue + 1)) }
         countPreVote(of: id, granted: true)
@@ -44,6 +56,7 @@ extension RaftCore {
         enter(HardState(term: Term(term.rawValue + 1), vote: id))
         follow(.none)
         resetElectionTimer()
+        awaitCampaign()
         ballots = []
         // With the vote for itself on the disk first; `persisted` counts it.
         for voter in otherVoters { send(.vote(last: log.last, transfer: transfer, released: released), to: voter, afterDisk: true) }
@@ -101,6 +114,7 @@ extension RaftCore {
     mutating func preVoteRequested(by candidate: NodeID, term asked: Term, last: LogPosition) {
         guard !hearsLeader else { return }
         let granted = asked > term && isUpToDate(last)
+        if granted { awaitCampaign() }
         // Granted in the term that was asked for, which is not entered; refused in the own, so that a candidate behind learns it.
         send(.preVoteReply(granted: granted), to: candidate, term: granted ? asked : term)
     }
@@ -113,6 +127,7 @@ extension RaftCore {
         if granted {
             hardState.vote = candidate
             electionElapsed = 0
+            awaitCampaign()
         }
         send(.voteReply(granted: granted), to: candidate, afterDisk: true)
     }
@@ -123,6 +138,7 @@ extension RaftCore {
     private mutating func enter(_ next: HardState) {
         invariant(next.term > term, "term \(next.term) after \(term)")
         hardState = next
+        backoff.fruitlessTerms += 1
         verifiedIndex = commitIndex
         failForwardedReads()
         dropLease()
@@ -158,6 +174,7 @@ extension RaftCore {
         follow(id)
         heartbeatElapsed = 0
         wrongClockElapsed = 0
+        campaignGrace = 0
         (lastStamp, releasedStamp) = (0, 0)
         progress = membership.members.filter { $0.id != id }.map { newProgress(of: $0) }
         // Entries of older terms commit with one of this term only. A new cluster's first entry is its membership, so that it
@@ -176,6 +193,6 @@ extension RaftCore {
     /// Itself, or a member that answers.
     func hears(_ voter: NodeID) -> Bool { voter == id || progress.contains { $0.id == voter && isActive($0) } }
 
-    /// Answered within the last election timeout.
-    func isActive(_ progress: Progress) -> Bool { now - progress.heardAt < configuration.electionTicks }
+    /// Answered within the last election timeout and its backoff.
+    func isActive(_ progress: Progress) -> Bool { now - progress.heardAt < configuration.electionTicks + backoffTicks }
 }

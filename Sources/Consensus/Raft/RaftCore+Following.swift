@@ -9,6 +9,7 @@ extension RaftCore {
         if role == .candidate || role == .preCandidate { becomeFollower(term, leader: from) }
         follow(from)
         electionElapsed = 0
+        campaignGrace = 0
         return true
     }
 

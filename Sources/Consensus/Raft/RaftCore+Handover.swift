@@ -19,7 +19,9 @@ extension RaftCore {
     /// Leases are not renewed from now on, and end before anything else happens.
     mutating func beginHandover(of proposal: ProposalID?, to target: NodeID) {
         let leaseTicks = hasGrants ? Int(withDrift(configuration.leaseNanoseconds) / 1_000_000) / max(1, configuration.tickMilliseconds) + 2 : 0
-        handover = Handover(proposal: proposal, target: target, deadline: now + leaseTicks + configuration.electionTicks)
+        // The target syncs the log and its vote, and then the other voters sync theirs.
+        let ticks = leaseTicks + configuration.electionTicks + 3 * backoffTicks
+        handover = Handover(proposal: proposal, target: target, deadline: now + ticks)
         if let place = progress.firstIndex(where: { $0.id == target }) { replicate(to: place) }
         askSuccessor()
     }
@@ -85,7 +87,7 @@ extension RaftCore {
     /// A draining leader hands over as soon as somebody can take over, and tries again if that fails.
     mutating func handOverIfDraining() {
         guard isDraining, handover == nil, now >= drainNotBefore, let target = successor else { return }
-        drainNotBefore = now + 2 * configuration.electionTicks
+        drainNotBefore = now + 2 * (configuration.electionTicks + 3 * backoffTicks)
         beginHandover(of: nil, to: target)
     }
 

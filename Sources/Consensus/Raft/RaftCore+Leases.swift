@@ -121,7 +121,7 @@ extension RaftCore {
 
     /// Asks for a lease, or for more of it, often enough that one renewal may be lost.
     mutating func tickHolder() {
-        guard configuration.wantsLease, membership.readMode == .lease, leader != .none, now >= leaseAskAt else { return }
+        guard configuration.wantsLease, !declinesLease, membership.readMode == .lease, leader != .none, now >= leaseAskAt else { return }
         leaseAskAt = now + 2 * configuration.heartbeatTicks
         leaseNonce &+= 1
         leaseAsks[Int(leaseNonce % 4)] = time

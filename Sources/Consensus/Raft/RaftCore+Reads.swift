@@ -2,7 +2,8 @@ import Core
 
 /// Reads as new as the moment they were asked (ReadIndex, thesis §6.4). They need no clock.
 extension RaftCore {
-    private var readDeadline: Int { now + 2 * configuration.electionTicks }
+    /// A late answer is still valid, so a read waits long: 5 s by default. It fails at once when the leader is lost.
+    private var readDeadline: Int { now + 25 * configuration.electionTicks }
 
     mutating func read(_ read: ReadID) {
         if role == .leader {
@@ -79,8 +80,10 @@ extension RaftCore {
         for read in reads.expire(now: now) where read.origin == id { output.append(.readFailed(read.id, .noQuorum)) }
         if !reads.waiting.isEmpty { beginRound() }
         for read in ReadQueue.expire(&forwarded, now) { output.append(.readFailed(read.id, .noQuorum)) }
-        // What had no answer for two ticks may be lost.
-        for read in forwarded where read.deadline == readDeadline - 2 { send(.readRequest(read.id), to: leader) }
+        // What has had no answer for two ticks may be lost. It is asked again then, and after each election timeout.
+        for read in forwarded where (readDeadline - read.deadline - 2) % configuration.electionTicks == 0 {
+            send(.readRequest(read.id), to: leader)
+        }
     }
 
     mutating func failForwardedReads() {

@@ -53,7 +53,11 @@ extension RaftCore {
     mutating func mayJump(to time: LogTime) {
         clock.reach = time
         clock.wall = max(clock.wall, time)
-        guard role == .leader, takesProposals, clock.jumps(after: log.lastTime) else { return }
+        if clock.jumps(after: log.lastTime) { writeTime() }
+    }
+
+    mutating func writeTime() {
+        guard role == .leader, takesProposals else { return }
         appendOwn(.time)
         broadcastAppends()
     }
@@ -65,10 +69,7 @@ extension RaftCore {
         idleElapsed += 1
         handOverIfDraining()
         handOverIfClockIsWrong()
-        if idleElapsed * configuration.tickMilliseconds >= Int(configuration.logTimeIdleMilliseconds), takesProposals {
-            appendOwn(.time)
-            broadcastAppends()
-        }
+        if idleElapsed * configuration.tickMilliseconds >= Int(configuration.logTimeIdleMilliseconds) { writeTime() }
         for place in progress.indices {
             if let retryAt = progress[place].retryAt, retryAt <= now {
                 progress[place].becomeProbe(from: progress[place].match.next)

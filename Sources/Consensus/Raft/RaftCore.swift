@@ -31,6 +31,9 @@ package struct RaftCore: Sendable {
     /// Since a word of the leader, a granted vote, or the last campaign.
     var electionElapsed = 0
     var electionTimeout = 0
+    /// Added to `electionTimeout` while a campaign that this node makes or supports may still succeed.
+    var campaignGrace = 0
+    var backoff = Backoff()
     var heartbeatElapsed = 0
     /// Since the leader's last own entry; while the log's time stands still, since its last entry of the time.
     var idleElapsed = 0
@@ -61,6 +64,7 @@ package struct RaftCore: Sendable {
     var grants: [LeaseGrant] = []
     /// A holder's.
     var lease = ReadLease.none
+    var declinesLease = false
     var leaseNonce: UInt64
     /// When the last four requests were made, by their numbers; 0 for none, or one that was answered.
     var leaseAsks: [UInt64] = [0, 0, 0, 0]
@@ -174,6 +178,9 @@ package struct RaftCore: Sendable {
         case let .tick(wall): tick(wall)
         case let .clocks(verdict, wall): (clockVerdict, clock.wall) = (verdict, LogTime(milliseconds: wall))
         case let .mayJump(time): mayJump(to: time)
+        case let .delay(ticks): backoff.delayTicks = ticks
+        case .writeTime: writeTime()
+        case let .declineLease(declines): declinesLease = declines
         case let .message(message): receive(message)
         case let .propose(proposals): propose(proposals)
         case let .proposeMembership(id, next): proposeMembership(id, next)
@@ -226,6 +233,8 @@ package struct RaftCore: Sendable {
                 effects.append(.leaseChanged(lease))
             }
         }
+        // An answer to each heartbeat would fill the memory. They are lost, as a network may lose them.
+        if writes.isClogged { delayed.removeAll() }
         let newHardState = hardState == writes.issued ? nil : hardState
         if newHardState != nil || appendedFrom != nil || !delayed.isEmpty {
             let entries = appendedFrom.map { log.entries(after: $0.previous, through: log.lastIndex) } ?? []

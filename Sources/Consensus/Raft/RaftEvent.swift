@@ -10,6 +10,12 @@ package enum RaftEvent: Sendable {
     /// The log's time may jump to this time, which the driver's has reached; `.zero` withdraws that. A leader logs it
     /// at once.
     case mayJump(to: LogTime)
+    /// The driver has measured what a majority of the voters takes to answer with a sync. Waits for voters grow by it.
+    case delay(ticks: Int)
+    /// A leader logs the time now, so that every member syncs.
+    case writeTime
+    /// The node asks for no further read lease, or does so again. One that it holds runs out.
+    case declineLease(Bool)
     /// A message from another node. One for another node than this is dropped.
     case message(RaftMessage)
     /// Commands to be replicated, in this order. Each is answered by `accepted` or `refused` in the same step.
@@ -18,7 +24,7 @@ package enum RaftEvent: Sendable {
     /// of which `accepted` tells the position; the leader proposes the end itself. One change at a time. Answered as a proposal is.
     case proposeMembership(ProposalID, Membership)
     /// The leader shall hand over to this voter, or to the one that is best fit. Answered by `handedOver` or `refused`, at the latest
-    /// after an election timeout.
+    /// after an election timeout and its backoff.
     case transferLeadership(ProposalID, to: NodeID?)
     /// The node shall not lead as long as others can, or shall again. Forgotten at a restart.
     case drain(Bool)

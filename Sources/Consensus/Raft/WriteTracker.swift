@@ -24,6 +24,9 @@ struct WriteTracker: Sendable {
         durableIndex = lastIndex
     }
 
+    /// Whether so many writes are under way as only a disk that hangs leaves.
+    var isClogged: Bool { underWay.count >= 4_096 }
+
     /// What each write under way leaves the log and the hard state at, the oldest first.
     var lasts: [(last: LogIndex, hardState: HardState)] { underWay.map { ($0.last, $0.hardState) } }
 

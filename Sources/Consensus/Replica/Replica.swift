@@ -92,6 +92,14 @@ package final class Replica: Sendable {
     /// Why a write of this replica waits for space; nil if none does.
     package var shortage: SpaceShortage? { context.shortages.gravest }
 
+    // MARK: Slowness
+
+    /// Nil unless the node is slow, and another member could do its work clearly better.
+    package var impairment: Impairment? { standing.impairment }
+
+    /// Makes this the replica of a query node. To be called several times a second.
+    package func note(_ service: ClientService) { context.clientService.withLock { $0 = service } }
+
     // MARK: What clients want
 
     /// Replicates a command, wherever the leader is, and answers once it is applied here.
@@ -106,7 +114,7 @@ package final class Replica: Sendable {
         invariant((1...Limits.groupedCommands).contains(payloads.count), "a group of \(payloads.count) commands")
         let event = ReplicaEvent.propose(payloads, completion)
         // What becomes of them could not be said here; elsewhere it can.
-        if standing.isDamaged { event.refuse(context) } else { context.report(event) }
+        if standing.refusesRequests { event.refuse(context) } else { context.report(event) }
     }
 
     /// Changes the membership. Only the leader can; others refuse.
@@ -125,14 +133,14 @@ package final class Replica: Sendable {
     /// Calls when the state here contains everything that was acknowledged anywhere before this call. All barriers that wait here
     /// share one question to a quorum.
     package func readBarrier(_ completion: @escaping @Sendable (ReadBarrier) -> Void) {
-        guard !standing.isDamaged else { return completion(.noQuorum) }
+        guard !standing.refusesRequests else { return completion(.noQuorum) }
         context.report(.read(context.host.now(), completion))
     }
 
     /// The same for a thread that has connections of its own to the voters (`ReplicaTransport.send(_:to:reads:)`): it is told on that thread, mostly. `lane`: the thread's number, from 0 on; nil for
     /// one without.
     package func readBarrier(by lane: Int?, _ completion: @escaping @Sendable (ReadBarrier) -> Void) {
-        guard let lane, !standing.isDamaged else { return readBarrier(completion) }
+        guard let lane, !standing.refusesRequests else { return readBarrier(completion) }
         barriers.readBarrier(by: lane, completion)
     }
 

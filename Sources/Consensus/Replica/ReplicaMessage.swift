@@ -36,6 +36,8 @@ enum ReplicaMessage: Equatable, Sendable {
     case clockQuestion(askedAt: Int64)
     /// `wall`: milliseconds since 1970.
     case clockAnswer(askedAt: Int64, wall: Int64)
+    /// Only for builds that know `Level.reportsVitals`.
+    case vitals(VitalsReport)
 
     /// Whether it is one of many large ones, which must not delay a heartbeat.
     var isBulk: Bool {
@@ -121,6 +123,9 @@ enum ReplicaMessage: Equatable, Sendable {
             out.write(UInt8(21))
             out.write(askedAt)
             out.write(wall)
+        case let .vitals(report):
+            out.write(UInt8(27))
+            report.encode(into: &out)
         case let .stepQuestion(position):
             out.write(UInt8(12))
             out.write(position.index.rawValue)
@@ -175,6 +180,7 @@ enum ReplicaMessage: Equatable, Sendable {
             case 24: return .spaceReport(try SpaceReport(from: &reader))
             case 25: return .spaceQuestion(LogIndex(try reader.readUInt64()))
             case 26: return .spaceRefusal(bytes: try reader.readByteCount())
+            case 27: return .vitals(try VitalsReport(from: &reader))
             default: throw .invalid(at: 0, "unknown kind of message between replicas")
             }
         }

@@ -81,7 +81,7 @@ package enum TransferResult: Equatable, Sendable {
 package enum ReadBarrier: Equatable, Sendable {
     /// The state here contains everything that was acknowledged before the barrier was asked for.
     case passed
-    /// No quorum answered, or the state here is damaged.
+    /// No quorum answered, or the replica is damaged or stalled.
     case noQuorum
 }
 
@@ -148,7 +148,7 @@ package struct ReplicaOptions: Sendable {
     package var batchSiblings = 4
     /// Milliseconds after which the answer to a command is given up.
     package var proposalMilliseconds: UInt64 = 10_000
-    /// Milliseconds after which the leader's word about where a forwarded command stands is given up: it comes at once, or within a batch's pause, or was lost with a connection.
+    /// Milliseconds after which the leader's word about where a forwarded command stands is given up, beside two round trips: it comes at once, or within a batch's pause, or was lost with a connection.
     package var forwardMilliseconds: UInt64 = 2_000
     /// Milliseconds between two barriers of a replica that nobody asks, so that it knows how old its state is.
     package var freshnessMilliseconds: UInt64 = 200
@@ -213,4 +213,10 @@ package struct ReplicaStatus: Sendable {
     package var isDisputed = false
     /// The time of the oldest committed command that the archive has not written; nil if there is none, or no archive.
     package var oldestUnarchivedCommand: LogTime?
+    /// Nil unless the node is impaired.
+    package var impairment: Impairment?
+    /// A disk that hangs or is very slow, whether or not another node is better.
+    package var slowDisk: Slowness?
+    /// The age of the log's sync in progress.
+    package var pendingSyncMilliseconds: Int64 = 0
 }

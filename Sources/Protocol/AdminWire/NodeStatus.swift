@@ -68,6 +68,10 @@ extension NodeStatus {
         package var encryption: EncryptionStatus?
         /// Why a write waits for space, and the remedy; nil if none does.
         package var spaceShortage: String?
+        /// The cause of the alarm `IMPAIRED`, or else of `SLOW_DISK`; nil if none is known.
+        package var slowness: String?
+        /// The age of a sync of the log that hangs; nil if none does.
+        package var hungSyncMilliseconds: Int64?
         /// The counts of requests; nil for a storage node, as are `reads` and `largeWritesHeld`.
         package var requests: Requests?
         package var syncMicroseconds99: Int64?
@@ -130,6 +134,8 @@ extension NodeStatus {
             coder.required("dataBytes", &dataBytes)
             coder.optional("space", &space)
             coder.optional("spaceShortage", &spaceShortage)
+            coder.optional("slowness", &slowness)
+            coder.optional("hungSyncMilliseconds", &hungSyncMilliseconds)
             coder.nullable("requests", &requests)
             coder.required("syncMicroseconds99", &syncMicroseconds99)
             coder.required("stalenessMilliseconds", &stalenessMilliseconds)

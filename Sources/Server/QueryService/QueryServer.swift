@@ -33,6 +33,8 @@ package final class QueryServer: Sendable {
     /// The port is open only while this is empty.
     private let closures = Mutex<Set<Closure>>([])
     private let sweeps = Mutex<[RepeatedTask]>([])
+    private let impairment: Mutex<ImpairmentResponse>
+    private let impairmentPoll: Mutex<RepeatedTask?> = Mutex(nil)
 
     /// - Parameters:
     ///   - store: the replica's state.
@@ -45,6 +47,7 @@ package final class QueryServer: Sendable {
     ) {
         self.settings = settings
         self.group = group
+        impairment = Mutex(ImpairmentResponse(replica: replica, disclosures: disclosures))
         limit = ConnectionLimit(settings.connectionsMax)
         let occupancy = Occupancy(
             connectionsPerPrincipalMax: settings.connectionsPerPrincipalMax, bytesMax: settings.receivedBytesMax,
@@ -99,6 +102,18 @@ package final class QueryServer: Sendable {
         // It was drained while it began to listen.
         if !closures.withLock({ $0.isEmpty }) { await close() }
         return own
+    }
+
+    /// Sends clients away whenever the node is impaired, until `stop`.
+    ///
+    /// - Parameter eventLoop: one that never waits for a disk, as those of clients may.
+    package func watchImpairment(on eventLoop: any EventLoop) {
+        let task = eventLoop.scheduleRepeatedTask(initialDelay: .zero, delay: .milliseconds(100)) { [weak self] task in
+            guard let self else { return task.cancel() }
+            let isListening = listener.withLock { $0 != nil }
+            impairment.withLock { $0.poll(workers, isListening: isListening) }
+        }
+        impairmentPoll.withLock { $0 = task }
     }
 
     /// Sends clients to other query nodes: listens no more until `resume`, and takes no new requests. What is under way is answered.
@@ -195,6 +210,7 @@ package final class QueryServer: Sendable {
         for worker in workers { worker.eventLoop.execute { worker.connections.drainAll(.shuttingDown) } }
         let end = MonotonicTime.now().adding(milliseconds: UInt64(limit))
         while connections > 0, MonotonicTime.now() < end { try? await Task.sleep(for: .milliseconds(5)) }
+        impairmentPoll.withLock { $0.take() }?.cancel()
         for worker in workers {
             worker.eventLoop.execute { worker.connections.closeAll() }
             worker.polling.close()

@@ -50,6 +50,8 @@ package final class DisclosureLog: Sendable {
     let hasFailed = Atomic(false)
     /// The time by `options.clock` after which the call of the disk that is in progress hangs; `.max` without one.
     let deadline = Atomic(UInt64.max)
+    /// By `options.clock`.
+    let syncMeter: Mutex<SyncMeter> = Mutex(SyncMeter())
     let isStopping = Atomic(false)
     let hasEnded = Atomic(false)
     /// What `tidy` has finished. Locked while it works.
@@ -82,6 +84,26 @@ package final class DisclosureLog: Sendable {
         // The clock first: a call that had not ended at that time has really taken so long.
         let now = options.clock().nanoseconds
         return now > deadline.load(ordering: .sequentiallyConsistent)
+    }
+
+    /// How long lines take to become durable. They also wait for any other call of the disk that hangs.
+    package var syncs: SyncMeter.Reading {
+        let now = options.clock().wholeMilliseconds
+        var meter = syncMeter.withLock { $0 }
+        let end = MonotonicTime(nanoseconds: deadline.load(ordering: .sequentiallyConsistent))
+        let began = end.wholeMilliseconds - Int64(Limits.disclosureHangMilliseconds)
+        if now - began > Limits.stalledNodeMilliseconds / 3 { meter.begin(at: began) }
+        return meter.reading(at: now)
+    }
+
+    /// Takes a call of the disk that has lasted so long as hung, ahead of its deadline. Returns whether one hangs.
+    package func takeAsHung(afterMilliseconds milliseconds: Int64) -> Bool {
+        let now = options.clock()
+        let usual = deadline.load(ordering: .sequentiallyConsistent)
+        let limit = now.adding(milliseconds: Limits.disclosureHangMilliseconds - UInt64(milliseconds))
+        guard usual <= limit.nanoseconds else { return false }
+        let passed = min(usual, now.nanoseconds - 1)
+        return deadline.compareExchange(expected: usual, desired: passed, ordering: .sequentiallyConsistent).exchanged
     }
 
     /// The time that a line would get, in milliseconds since 1970.

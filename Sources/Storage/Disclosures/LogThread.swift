@@ -93,6 +93,8 @@ final class LogThread {
     /// Returns whether the batch is durable, and sets the log's condition by that.
     private func write() -> Bool {
         var failure: DisclosureLog.Trouble?
+        log.syncMeter.withLock { $0.begin(at: options.clock().wholeMilliseconds) }
+        defer { log.syncMeter.withLock { $0.end(at: options.clock().wholeMilliseconds) } }
         do throws(DiskError) { try watched { Result { () throws(DiskError) in try commit() } }.get() } catch {
             failure = Self.isLockedByOther(error) ? .inUse : .failed(error)
         }

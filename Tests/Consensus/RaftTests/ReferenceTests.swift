@@ -65,7 +65,11 @@ private struct ReferenceWorld {
         campaigns = draws.below(4)
         eagerness = [2, 6, 10][draws.below(3)]
         let ids = (1...UInt32(count)).map { n($0) }
-        one = OneCore(voters: count) { $0.seed = seed }
+        one = OneCore(voters: count) {
+            $0.seed = seed
+            // The reference's timeouts are fixed; `BackoffTests` covers their growth.
+            $0.timeoutDoublingsMax = 0
+        }
         shadow = SlowServer(ids[0], others: Array(ids.dropFirst()), patience: one.core.configuration.electionTicks)
         servers = ids.dropFirst().map { id in SlowServer(id, others: ids.filter { $0 != id }, patience: 0) }
     }

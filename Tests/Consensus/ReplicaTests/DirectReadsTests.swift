@@ -55,7 +55,11 @@ import Testing
         reads.note(status(leader: 2), Self.membership)
         for time in [1, 2, 50] as [UInt64] { #expect(try #require(reads.ask(by: 0, read(at: time)) { 7 }).to == NodeID(1)) }
         #expect(reads.overdue(askedBefore: at(1), at: at(41)).isEmpty)
-        #expect(reads.overdue(askedBefore: at(3), at: at(43)).map(\.askedAt) == [at(1), at(2)])
+        let late = reads.overdue(askedBefore: at(3), at: at(43))
+        #expect(late.map(\.askedAt) == [at(1), at(2)])
+        #expect(reads.overdue(askedBefore: at(3), at: at(63)).isEmpty)
+        // The first answer counts, by whichever way it comes.
+        for (id, askedAt) in late { #expect([reads.finish(id)?.askedAt, reads.finish(id)?.askedAt] == [askedAt, nil]) }
         #expect(reads.ask(by: 0, read(at: 442)) { 7 } == nil)
         #expect(reads.ask(by: 0, read(at: 443)) { 7 }?.to == NodeID(3))
         #expect(reads.removeAll().map(\.askedAt) == [at(50), at(443)])

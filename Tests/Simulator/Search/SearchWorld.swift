@@ -218,6 +218,8 @@ package struct SearchWorld: Sendable {
         var configuration = RaftConfiguration(
             id: Self.id(place), electionTicks: Self.electionTicks, heartbeatTicks: 1, tickMilliseconds: 10, seed: nodes[place].lives << 32 | UInt64(place))
         nodes[place].lives += 1
+        // The search decides when a timeout ends, so its length must not be a part of the state.
+        configuration.timeoutDoublingsMax = 0
         configuration.appendEntriesMax = 1
         configuration.inflightAppendsMax = 2
         // Nobody promises anything, so a restarted node has nothing to wait for.

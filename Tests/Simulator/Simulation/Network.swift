@@ -96,7 +96,7 @@ extension World {
 
     private func dispatch(_ packet: Packet) {
         network.took(packet)
-        var delay = dice.within(30_000...1_500_000)
+        var delay = dice.within(30_000...1_500_000) + max(node(at: packet.from).linkNanoseconds, node(at: packet.to).linkNanoseconds)
         if has(.delay) {
             if dice.permille(30) { delay += dice.within(0...settings.electionNanoseconds * 3 / 2) } else if dice.permille(100) { delay += dice.within(0...20_000_000) }
         }

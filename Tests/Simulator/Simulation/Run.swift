@@ -16,6 +16,7 @@ package enum Run {
         let world = World(settings, sink: sink)
         world.run(events: events)
         world.settle()
+        if settings.hasLastingFault, world.violation == nil { LastingFault(in: world).endure() }
         return Result(
             events: world.events, counts: world.counts, violation: world.violation, traceHash: world.trace.hash, lastLines: world.trace.last)
     }

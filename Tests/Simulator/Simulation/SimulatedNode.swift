@@ -108,6 +108,8 @@ final class SimulatedNode: @unchecked Sendable {
     var wallOffset: Int64 = 0
     /// How long a sync takes, in nanoseconds.
     var diskNanoseconds: UInt64
+    /// What its links add to a message, in either direction.
+    var linkNanoseconds: UInt64 = 0
 
     /// - Parameter id: the number that comes with its place, if there is none.
     init(place: Int, id: NodeID? = nil, isVoter: Bool, isSpare: Bool = false, dice: inout Dice) {

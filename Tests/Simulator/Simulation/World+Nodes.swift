@@ -34,7 +34,7 @@ extension World {
         options.commitPauseMilliseconds = settings.commitPauseMilliseconds
         (options.batchPauseMicroseconds, options.batchSiblings) = (settings.batchPauseMicroseconds, settings.batchSiblings)
         options.repairMilliseconds = settings.electionNanoseconds / 1_000_000
-        options.proposalMilliseconds = settings.electionNanoseconds * 4 / 1_000_000
+        if !settings.hasLastingFault { options.proposalMilliseconds = settings.electionNanoseconds * 4 / 1_000_000 }
         options.firstMembership = node.isFounder ? firstMembership : .empty
         options.wantsLease = settings.usesLeases && !node.isVoterAtFirst
         options.isArchived = settings.hasArchive && node.place < SimulatedArchive.nodeCount
@@ -49,7 +49,7 @@ extension World {
             core.inflightBytesMax = settings.inflightBytes
             core.uncommittedBytesMax = settings.uncommittedBytes
             if let promotionEntries { core.promotionEntriesMax = promotionEntries }
-            core.waitingReadsMax = 20
+            if !settings.hasLastingFault { core.waitingReadsMax = 20 }
             core.logTimeIdleMilliseconds = settings.logTimeIdleMilliseconds
             core.promiseMilliseconds = settings.promiseMilliseconds
             core.leaseMilliseconds = settings.leaseMilliseconds

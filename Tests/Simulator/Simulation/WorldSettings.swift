@@ -53,6 +53,8 @@ package struct WorldSettings: Sendable {
     private(set) var hasEverything: Bool = false
     /// Whether two nodes archive, and the archive is replayed at the end. No seed chooses that.
     private(set) var hasArchive: Bool = false
+    /// Whether the world ends with a `LastingFault`.
+    private(set) var hasLastingFault: Bool = false
     /// Whether the level goes from 3 to 4 with folded indexes. No seed chooses that.
     private(set) var hasUpgrade: Bool = false
     var hasPartner: Bool { usesRights || hasConsumers }
@@ -78,7 +80,7 @@ package struct WorldSettings: Sendable {
     /// Of the shortest election timeout, in thousandths: how long a promise lasts. As long, or two and a half times, as in a node where nothing else was said.
     let promisePermille: UInt64
     let heartbeatTicks: Int
-    let batchItems: Int
+    private(set) var batchItems: Int
     let applyEntries: Int
     /// Messages under way on a link beyond which it takes no more, and says so; nil: it takes all.
     package var queueMessages: Int?
@@ -87,12 +89,12 @@ package struct WorldSettings: Sendable {
     /// Of a leader's batches of proposals.
     let batchPauseMicroseconds: UInt64
     let batchSiblings: Int
-    let appendEntries: Int
-    let appendBytes: Int
-    let inflightAppends: Int
-    let inflightBytes: Int
-    let uncommittedBytes: Int
-    let unappliedBytes: Int
+    private(set) var appendEntries: Int
+    private(set) var appendBytes: Int
+    private(set) var inflightAppends: Int
+    private(set) var inflightBytes: Int
+    private(set) var uncommittedBytes: Int
+    private(set) var unappliedBytes: Int
     /// Of the log's time, from one comparison of the nodes' states to the next; longer than any run in worlds without.
     private(set) var comparisonMilliseconds: Int64
     /// Hours pass within a run: clocks jump often and far, and a log's time that is behind takes its steps with short pauses.
@@ -103,7 +105,7 @@ package struct WorldSettings: Sendable {
     /// Voters that the administrator leaves at the least. Where it is one, the cluster begins with one.
     package var votersLeast: Int
     let checkpointBytes: Int
-    let retainedBytes: Int
+    private(set) var retainedBytes: Int
     /// Between two deeds of a client, in nanoseconds.
     let thinkNanoseconds: UInt64
 
@@ -159,6 +161,17 @@ package struct WorldSettings: Sendable {
         thinkNanoseconds = [2_000_000, 10_000_000, 40_000_000][dice.below(3)]
         usesLeases = dice.permille(400)
         jumpsOverOutages = self.faults.contains(.outage)
+    }
+
+    /// Ends the world with a `LastingFault`. It gets two query nodes, and bounds that let slow nodes keep up.
+    /// Its other faults must not change the members.
+    package mutating func turnLastingFaultOn() {
+        hasLastingFault = true
+        learners = 2
+        batchItems = 1_000
+        appendEntries = 64
+        inflightAppends = 256
+        (appendBytes, inflightBytes, uncommittedBytes, unappliedBytes, retainedBytes) = (1 << 20, 1 << 20, 1 << 20, 1 << 20, 1 << 20)
     }
 
     /// Gives a world with real stores all features at once, and wrong clocks.

@@ -63,7 +63,7 @@ import Testing
     @Test func aPartnerSeesWhatItsRightsAllow() {
         var looks = 0, shown = 0, withheld = 0
         // Records are shown in part in about a quarter of these worlds.
-        for number in 0..<40 where number < 4 || withheld == 0 {
+        for number in 0..<80 where number < 4 || shown == 0 || withheld == 0 {
             var settings = WorldSettings(seed: TestSeed.value(round: 1 + number), usesStore: true)
             settings.usesRights = true
             let counts = run(settings, events: 5_000)

@@ -30,6 +30,7 @@ struct Arguments {
     var hasEverything: Bool = false
     /// Two nodes archive, and the archive is replayed.
     var hasArchive: Bool = false
+    var hasLastingFault: Bool = false
     /// The level goes from 3 to 4 with folded indexes.
     var hasUpgrade: Bool = false
     var isTraced = false
@@ -57,6 +58,7 @@ struct Arguments {
           --stewards          as --consumers, with stewards' acts, marks of disclosure logs and indexes; without it no world has them
           --groups            nodes gather their clients' commands and propose them together; without it one by one
           --everything        --stewards and --groups, with daily limits, replaced unique indexes, rewrites and the fault clock
+          --lasting           each world ends with slow disks or links that never heal, and must go on serving
           --archive           real stores; two nodes archive, and the archive is replayed to random indexes
           --upgrade           real stores go from level 3 to 4 with folded indexes; not with consumers
           --jobs J            processes at a time (default 1)
@@ -98,6 +100,7 @@ struct Arguments {
             case "--stewards": (hasConsumers, hasStewards) = (true, true)
             case "--groups": usesGroups = true
             case "--everything": (hasConsumers, hasStewards, usesGroups, hasEverything) = (true, true, true, true)
+            case "--lasting": hasLastingFault = true
             case "--archive": hasArchive = true
             case "--upgrade": hasUpgrade = true
             case "--trace": isTraced = true
@@ -143,6 +146,7 @@ struct Arguments {
         if hasConsumers { words.append(hasStewards ? "--stewards" : "--consumers") }
         if usesGroups { words.append("--groups") }
         if hasEverything { words.append("--everything") }
+        if hasLastingFault { words.append("--lasting") }
         if hasArchive { words.append("--archive") }
         if hasUpgrade { words.append("--upgrade") }
         if let cutsMapOf { words += ["--cut-map", "\(cutsMapOf)"] }
@@ -150,13 +154,14 @@ struct Arguments {
     }
 
     func settings(_ seed: UInt64) -> WorldSettings {
-        var settings = WorldSettings(seed: seed, faults: faults, usesStore: usesStore(seed))
+        var settings = WorldSettings(seed: seed, faults: hasLastingFault ? [.crash, .pause, .partition] : faults, usesStore: usesStore(seed))
         settings.haste = UInt64(haste)
         if usesLeases { settings.usesLeases = true }
         if hasConsumers { settings.usesRights = false }
         settings.hasStewards = hasStewards
         settings.usesGroups = usesGroups
         if hasEverything { settings.turnEverythingOn() }
+        if hasLastingFault { settings.turnLastingFaultOn() }
         if hasArchive { settings.turnArchiveOn() }
         if hasUpgrade { settings.turnUpgradeOn() }
         if seed == cutsMapOf { settings.defect = .mapIsCut }

@@ -57,14 +57,20 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - A step of an index's build can be short (`knowsShortSteps`).
     package static let five = Level(rawValue: 5)
 
+    /// From release 0.7.0 on: members tell each other how slow they are (`reportsVitals`).
+    package static let six = Level(rawValue: 6)
+
     /// The newest level that this build knows.
-    package static let newest = five
+    package static let newest = six
 
     /// The first release that knows the level; nil for a level that this build does not know.
     package var release: String? {
-        let releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"]
+        let releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"]
         return Int(rawValue) < releases.count ? releases[Int(rawValue)] : nil
     }
+
+    /// Whether a build that knows this level reports its delays. It does so whatever the cluster's level is.
+    package var reportsVitals: Bool { self >= .six }
 
     /// Whether a step of an index's build can name how many records it covers.
     package var knowsShortSteps: Bool { self >= .five }

@@ -58,3 +58,8 @@ package struct SeededRandom: RandomNumberGenerator, Sendable {
         return z ^ (z >> 31)
     }
 }
+
+extension MonotonicTime {
+    /// Whole milliseconds since the clock's origin.
+    package var wholeMilliseconds: Int64 { Int64(nanoseconds / 1_000_000) }
+}

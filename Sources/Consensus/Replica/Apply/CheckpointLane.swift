@@ -83,12 +83,15 @@ final class CheckpointLane: LaneWork {
         if let failure { throw failure }
     }
 
-    /// Of the one that is being taken.
-    private var haste: Haste {
+    /// Of the one that is being taken, which asks between its writes.
+    private func haste() -> Haste {
+        noteProgress()
         if waiting.load(ordering: .relaxed) > 0 { return .great }
         // Much is written meanwhile: the next one will be due soon, and until this one ends no page is used again.
         return dirty.load(ordering: .relaxed) >= bytesMax / 4 ? .some : .none
     }
+
+    private func noteProgress() { context.checkpointMovedAt.withLock { $0 = context.nowMilliseconds } }
 
     // MARK: The work
 
@@ -119,7 +122,11 @@ final class CheckpointLane: LaneWork {
         do throws(StoreError) {
             var position = LogPosition.zero
             try drawing(on: context.options.reserve) { () throws(StoreError) in
-                try taken { () throws(StoreError) in position = try context.machine.checkpoint(haste: { haste }) }
+                try taken { () throws(StoreError) in
+                    noteProgress()
+                    defer { context.checkpointMovedAt.withLock { $0 = nil } }
+                    position = try context.machine.checkpoint(haste: { haste() })
+                }
             }
             context.report(.checkpointed(position))
             return true

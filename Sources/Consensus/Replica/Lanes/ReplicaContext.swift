@@ -16,6 +16,12 @@ final class ReplicaContext: Sendable {
     let stepPauseMilliseconds = Atomic<UInt64>(0)
     /// The steps that a node with clients wants (`Replica.pauseBetweenSteps`).
     let stepSize: Mutex<StepSize> = Mutex(.whole)
+    /// Nil on a storage node.
+    let clientService: Mutex<ClientService?> = Mutex(nil)
+    /// Whether a read has looked for a lease since the last tick.
+    let hasReaders: Atomic<Bool> = Atomic(false)
+    /// When the checkpoint in progress last returned from the disk, by `nowMilliseconds`.
+    let checkpointMovedAt: Mutex<Int64?> = Mutex(nil)
     private let failed: @Sendable (ReplicaFailure) -> Void
     private let hasFailed = Atomic(false)
     private let waitingForSpace = Mutex(Shortages())
@@ -34,7 +40,7 @@ final class ReplicaContext: Sendable {
     }
 
     /// The host's monotonic clock.
-    var nowMilliseconds: Int64 { Int64(host.now().nanoseconds / 1_000_000) }
+    var nowMilliseconds: Int64 { host.now().wholeMilliseconds }
 
     /// Leaves an event for the loop, or refuses it if the loop has ended.
     func report(_ event: ReplicaEvent) {

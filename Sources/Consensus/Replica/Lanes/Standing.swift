@@ -13,6 +13,8 @@ final class Standing: Sendable {
     private let outvoted = Atomic(false)
     private let contradicted = Mutex<[NodeID]>([])
     private let rewriting = Mutex<RewritePhase?>(nil)
+    private let impaired = Mutex<Impairment?>(nil)
+    private let stalled = Atomic(false)
 
     init(of node: NodeID, in membership: Membership, damage: String?) {
         self.node = node
@@ -61,6 +63,17 @@ final class Standing: Sendable {
         get { rewriting.withLock { $0 } }
         set { rewriting.withLock { $0 = newValue } }
     }
+
+    var impairment: Impairment? {
+        get { impaired.withLock { $0 } }
+        set {
+            stalled.store(newValue?.isStalled == true, ordering: .relaxed)
+            impaired.withLock { $0 = newValue }
+        }
+    }
+
+    /// Whether barriers and commands are refused, since the replica is damaged or stalled. Costs two atomic loads.
+    var refusesRequests: Bool { isDamaged || stalled.load(ordering: .relaxed) }
 
     /// Whether there is another replica whose state can replace this one's.
     var hasOthers: Bool { membership.members.contains { $0.id != node } }

@@ -41,9 +41,10 @@ extension ReplicaLoop {
 
     func propose(_ payloads: [[UInt8]], _ completion: @escaping ProposalCompletion) {
         let status = core.status
+        let patience = options.forwardMilliseconds + 2 * vitals.roundTripMilliseconds(to: status.leader)
         let group = Forwarded(
             leader: status.leader, count: payloads.count,
-            deadline: host.now().adding(milliseconds: options.forwardMilliseconds), completion: completion)
+            deadline: host.now().adding(milliseconds: patience), completion: completion)
         guard payloads.allSatisfy({ $0.count <= Limits.entryPayloadBytes }) else {
             return group.end(.refused(.tooLarge))
         }

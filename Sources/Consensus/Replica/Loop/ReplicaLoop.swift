@@ -29,8 +29,11 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     private var reach: LogTime = .zero
     private(set) var isDraining = false
     private(set) var shortages = Shortages()
+    private(set) var vitals: VitalsMonitor
+    /// An impaired leader does not count: it chooses the time and the target of its handover by `vitals`.
+    private var isImpairedFollower = false
     /// Whether the node leads only if no other can.
-    var avoidsLeading: Bool { isDraining || repair.isUnderWay || shortages.isStalled }
+    var avoidsLeading: Bool { isDraining || repair.isUnderWay || shortages.isStalled || isImpairedFollower }
 
     // Proposals.
     var proposals: ProposalBatches
@@ -77,6 +80,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         self.onRepair = onRepair
         let (options, host) = (context.options, context.host)
         clocks = ClockPoll(context)
+        vitals = VitalsMonitor(context)
         archive = options.isArchived ? ArchiveFeed() : nil
         repair = Repair(pauseMilliseconds: options.repairMilliseconds)
         proposals = ProposalBatches(pauseMicroseconds: options.batchPauseMicroseconds, siblings: options.batchSiblings)
@@ -158,6 +162,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     private func tick() {
         compareClocks()
         clocks.askIfDue(in: core.membership)
+        checkVitals()
         step(.tick(wallMilliseconds: clocks.finding.time))
         let now = host.now()
         giveUpForwarded { $0.deadline < now }
@@ -167,6 +172,15 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         mend(now)
         tendSteps(now)
         rewrite?.tick(core, mayCompact: isUnneeded(through:))
+    }
+
+    private func checkVitals() {
+        let isCurrent = !options.isWaitedFor || barriers.stalenessMilliseconds ?? .max < Limits.stalledNodeMilliseconds
+        for event in vitals.tick(core.status, core.membership, isFit: !avoidsLeading && isCurrent) { step(event) }
+        let leads = core.status.role == .leader
+        let isImpaired = vitals.impairment != nil && !leads
+        if exchange(&isImpairedFollower, with: isImpaired) != isImpaired { step(.drain(avoidsLeading)) }
+        if leads, let successor = vitals.takeSuccessor() { transferLeadership(to: successor) { _ in } }
     }
 
     private func compareClocks() {
@@ -215,7 +229,9 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .rewrite(number, event): if rewrite?.number == number { rewrite?.take(event, core) }
         case .snapshotArrives: rewrite?.end(.failure(.snapshotArrived))
         case let .message(message, node): take(message, from: node)
-        case let .persisted(number): step(.persisted(number))
+        case let .persisted(number):
+            vitals.persisted(number)
+            step(.persisted(number))
         case let .applied(index):
             archive?.applied = index
             step(.applied(index))
@@ -256,6 +272,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .clockAnswer(askedAt, wall):
             clocks.hear(wall, from: node, askedAt: askedAt)
             compareClocks()
+        case let .vitals(report): vitals.hear(report, from: node)
         case let .stepQuestion(position): answer(stepQuestion: position)
         case let .stepReport(index, size): hear(stepApplied: index, wanting: size, from: node)
         case .snapshotBegin, .snapshotChunk, .snapshotEnd: break
@@ -285,7 +302,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
             waiting: askers.count + forwarded.count + readers + senders.count + applyLane.waitingCount,
             isDraining: isDraining, snapshotsInstalled: snapshotsInstalled, damage: context.standing.damage,
             isDisputed: comparison.isDisputed && context.standing.hasOthers,
-            oldestUnarchivedCommand: archive?.oldestCommand(in: core))
+            oldestUnarchivedCommand: archive?.oldestCommand(in: core), impairment: vitals.impairment,
+            slowDisk: vitals.slowDisk, pendingSyncMilliseconds: vitals.pendingSyncMilliseconds)
     }
 
     // MARK: Effects
@@ -314,7 +332,9 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
 
     private func carryOut(_ effect: RaftEffect) {
         switch effect {
-        case let .append(append): logLane.post(.append(append))
+        case let .append(append):
+            vitals.posted(append)
+            logLane.post(.append(append))
         case let .send(message): context.send(.raft(message), to: message.to)
         case let .apply(entries):
             applyLane.post(.apply(entries))

@@ -13,6 +13,8 @@ struct DirectReads {
     struct Read {
         let askedAt: MonotonicTime
         let completion: @Sendable (ReadBarrier) -> Void
+        /// Whether the usual way has been asked too.
+        var isOverdue: Bool = false
     }
 
     /// Whom to ask, and in which term.
@@ -70,9 +72,9 @@ struct DirectReads {
     /// The read of this number, which is then done; nil if none waits.
     mutating func finish(_ id: ReadID) -> Read? { reads.removeValue(forKey: id) }
 
-    /// The same, and it had no answer.
+    /// The same, and it had no answer. An overdue read stays, since the usual way answers it.
     mutating func fail(_ id: ReadID, at now: MonotonicTime) -> Read? {
-        guard let read = reads.removeValue(forKey: id) else { return nil }
+        guard reads[id]?.isOverdue == false, let read = reads.removeValue(forKey: id) else { return nil }
         rest(from: now)
         return read
     }
@@ -83,11 +85,12 @@ struct DirectReads {
         return reads.keys.sorted().compactMap { reads[$0] }
     }
 
-    /// Takes out those that were asked before, in the order of their numbers: they had no answer.
-    mutating func overdue(askedBefore time: MonotonicTime, at now: MonotonicTime) -> [Read] {
-        let late = reads.filter { $0.value.askedAt < time }.keys.sorted()
+    /// Those that were asked before, each once and in the order of their numbers. They stay, since a late answer is valid.
+    mutating func overdue(askedBefore time: MonotonicTime, at now: MonotonicTime) -> [(id: ReadID, askedAt: MonotonicTime)] {
+        let late = reads.filter { $0.value.askedAt < time && !$0.value.isOverdue }.sorted { $0.key < $1.key }
         if !late.isEmpty { rest(from: now) }
-        return late.compactMap { reads.removeValue(forKey: $0) }
+        for (id, _) in late { reads[id]?.isOverdue = true }
+        return late.map { ($0.key, $0.value.askedAt) }
     }
 
     private mutating func rest(from now: MonotonicTime) {

@@ -99,13 +99,16 @@ final class ReadBarriers: Sendable {
         return true
     }
 
-    /// Repeats the reads that have had no answer for two ticks. Called once a tick.
+    /// Repeats the reads that have had no answer for two ticks; the first answer counts. Called once a tick.
     func askOverdue() {
         let now = context.host.now()
         let patience = 2 * UInt64(context.options.tickMilliseconds) * 1_000_000
         guard now.nanoseconds > patience else { return }
-        for read in direct.withLock({
+        let late = direct.withLock {
             $0.overdue(askedBefore: MonotonicTime(nanoseconds: now.nanoseconds - patience), at: now)
-        }) { ask(read) }
+        }
+        for (id, askedAt) in late {
+            context.report(.read(askedAt, { [self] barrier in direct.withLock { $0.finish(id) }?.completion(barrier) }))
+        }
     }
 }

@@ -37,8 +37,13 @@ package struct LeaseScope: Sendable {
 ///
 /// One look serves all reads that came before it and are answered from the one snapshot.
 extension Replica {
-    /// nil if no lease is held at this moment. Costs a mutex and, with a lease, a look at the clock.
+    /// Whether a lease is held at this moment.
+    package var hasReadLease: Bool { context.host.now().nanoseconds < readLease.validUntil }
+
+    /// nil if no lease is held at this moment. Costs a mutex and, with a lease, a look at the clock. A node asks for
+    /// leases only while this is called.
     package func beginLeaseRead() -> LeaseRead? {
+        if !context.hasReaders.load(ordering: .relaxed) { context.hasReaders.store(true, ordering: .relaxed) }
         let lease = readLease
         guard lease.validUntil > 0 else { return nil }
         let now = context.host.now()

@@ -21,7 +21,7 @@ extension NodeRuntime {
         let isDrained = monitor.sendsClientsAway.load(ordering: .relaxed)
         replica.sendsClientsAway = isDrained || (stack.query != nil && stack.fences.isFenced)
         replica.fences = stack.fences.status
-        replica.hasReadLease = stack.replica.beginLeaseRead() != nil
+        replica.hasReadLease = stack.replica.hasReadLease
         if let query = stack.query { replica.count(await query.requests(), await query.turns()) }
         replica.refusedTokens = (stack.queryAudit?.refusedTokens ?? []).map {
             .init(
@@ -92,6 +92,9 @@ extension NodeStatus.Replica {
         snapshotsInstalled = Int64(clamping: status.snapshotsInstalled)
         damage = status.damage
         spaceShortage = status.shortage?.description
+        slowness = (status.impairment?.slowness ?? status.slowDisk)?.description
+        let isHung = status.pendingSyncMilliseconds >= Limits.hungSyncMilliseconds
+        hungSyncMilliseconds = isHung ? status.pendingSyncMilliseconds : nil
         connections = Int64(metrics.connections)
         alarms = metrics.alarms.filter(\.isRaised).map(\.name)
         members = status.membership.listed

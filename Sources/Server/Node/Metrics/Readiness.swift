@@ -20,6 +20,9 @@ enum Readiness {
         }
         // A drained query node keeps its clients if no other can take them.
         if status.isDraining, !metrics.takesClients { reasons.append("draining") }
+        if let impairment = status.impairment, impairment.isStalled {
+            reasons.append("stalled: \(impairment.slowness)")
+        }
         if status.raft.leader == .none {
             reasons.append("no leader")
             if metrics.isRefused {

@@ -50,7 +50,8 @@ final class NodeMonitor: Sendable {
             ("DAMAGED", status.damage != nil || stack.replica.hasMetDamageAlone),
             ("LOW_SPACE", status.isLowOnSpace), ("CLOCK", status.isClockAlarmed),
             ("OUT_OF_SPACE", status.shortage != nil),
-            ("AUDIT", runtime.audit.isFailing || runtime.audit.displacement != nil), ("SLOW_DISK", status.isDiskSlow),
+            ("AUDIT", runtime.audit.isFailing || runtime.audit.displacement != nil),
+            ("SLOW_DISK", status.isDiskSlow || status.slowDisk != nil), ("IMPAIRED", status.impairment != nil),
             ("TOKENS", stack.queryAudit?.refusedTokens.contains(where: \.isAlarm) ?? false), ("DEAF", deaf),
             ("NO_SPARE", lacksSpare), ("CERTIFICATE", runtime.certificates.alarm() != nil),
             ("DISCLOSURES", stack.hasDisclosureAlarm), ("DISPUTED", status.isDisputed),
@@ -73,6 +74,8 @@ final class NodeMonitor: Sendable {
         for alarm in alarms where !before.contains(alarm) {
             runtime.logger.warning("alarm begins", metadata: ["alarm": "\(alarm)"])
             if alarm == "OUT_OF_SPACE", let shortage = status.shortage { runtime.logger.error("\(shortage)") }
+            if alarm == "SLOW_DISK", let cause = status.slowDisk { runtime.logger.warning("\(cause)") }
+            if alarm == "IMPAIRED", let cause = status.impairment?.slowness { runtime.logger.warning("\(cause)") }
             if alarm == "ARCHIVE", let trouble = stack.archive?.trouble() { runtime.logger.error("\(trouble)") }
             if alarm == "AUDIT", let what = runtime.audit.displacement {
                 runtime.logger.error("the audit file \(what): see what kho audit lacks, then reload khod")

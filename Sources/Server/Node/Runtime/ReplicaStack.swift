@@ -169,6 +169,7 @@ final class ReplicaStack: AdministeredStack {
             query = QueryServer(
                 settings: settings, group: loops.clients, replica: replica, store: store, disclosures: disclosures, audit: { lines.take($0) },
                 auditDurably: { await lines.takeDurably($0) })
+            query?.watchImpairment(on: loops.peers.next())
             queryAudit = lines
         } else {
             (query, queryAudit) = (nil, nil)

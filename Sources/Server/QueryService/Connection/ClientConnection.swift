@@ -129,10 +129,11 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
         }
         outbox.frameBytesMax = min(Limits.frameBytes, max(Int(hello.frameBytes), Limits.greetingFrameBytes))
         let settings: QuerySettings = loop.settings
-        let welcome = Welcome(
+        var welcome = Welcome(
             features: state.features, handles: UInt32(identity.handlesMax), node: settings.node,
             nodeVersion: settings.version, clusterName: settings.clusterName, clusterID: settings.clusterID,
             time: WallClock.now(), queryNodes: loop.queryNodes)
+        welcome.isImpaired = loop.replica.impairment != nil || loop.replica.raftStatus.leader == .none
         announce(.welcome(welcome))
         return state.frameBytesMax
     }
@@ -198,6 +199,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
         if isWaiting { fail(stream, WireError(.cancelled)) } else { cancelled.insert(stream) }
     }
 
+    var isGreeted: Bool { state.phase != .awaitingHello }
     func isCancelled(_ stream: UInt32) -> Bool { !cancelled.isEmpty && cancelled.contains(stream) }
     func isInFlight(_ stream: UInt32) -> Bool { isOpen && state.isUnderWay(stream) }
 
@@ -310,7 +312,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     /// Takes no new requests; closes when those in flight are answered, and their answers delivered. A scan without
     /// credit ends at once: its client goes on elsewhere, and may never grant more here.
     func drain(_ reason: ErrorCode) {
-        guard state.phase != .awaitingHello else { return close() }
+        guard isGreeted else { return close() }
         guard state.drain(reason) else { return }
         announce(.goAway(GoAway(reason: reason)))
         for (stream, scan) in scans where !scan.isStepping { fail(stream, WireError(reason)) }
@@ -332,7 +334,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     /// Applies the timeouts and expiries, once a second.
     func sweep(_ now: MonotonicTime, wallMilliseconds: Int64) {
         let isOver = patience.isOver(
-            isGreeted: state.phase != .awaitingHello, receivedBytes: reader.pendingBytes, outgoingBytes: outgoingBytes,
+            isGreeted: isGreeted, receivedBytes: reader.pendingBytes, outgoingBytes: outgoingBytes,
             acknowledgedBytes: socket.acknowledgedBytes, now: now)
         if isOver { return violated(.tooSlow) }
         checkCertificate(at: wallMilliseconds)

@@ -1,5 +1,6 @@
 import Catalogue
 import Core
+import NIOCore
 import Store
 import Wire
 
@@ -21,6 +22,20 @@ final class ConnectionSet {
 
     func drainAll(_ reason: ErrorCode) { for connection in Array(connections.values) { connection.drain(reason) } }
     func closeAll() { for connection in Array(connections.values) { connection.close() } }
+
+    /// Sends away the clients that have been greeted. The others learn of the impairment from WELCOME.
+    func sendAway() {
+        for connection in Array(connections.values) where connection.isGreeted { connection.drain(.goingAway) }
+    }
+
+    /// Also closes their connections soon. A client takes the outcome of a write that is still unanswered as unknown.
+    func dismissAll() {
+        sendAway()
+        let dismissed = connections.values.filter(\.isGreeted)
+        loop.eventLoop.assumeIsolated().scheduleTask(in: .milliseconds(100)) {
+            for connection in dismissed where connection.isOpen { connection.close() }
+        }
+    }
 
     /// Closes connections that are too slow, or whose certificate has expired or is no longer trusted.
     func sweep() {

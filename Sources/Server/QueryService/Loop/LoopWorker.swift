@@ -47,9 +47,7 @@ final class LoopWorker: @unchecked Sendable {
     /// The requests that came since the last barrier was asked for.
     private var arriving: [WorkItem] = []
     private var isFlushScheduled = false
-    private var barriersUnderWay = 0
-    /// A barrier that travels while another is on its way serves those who came meanwhile sooner; more would not.
-    private static let barriersMax = 2
+    private var barriers: BarrierWaits = BarrierWaits()
     /// The requests that are ready: the short ones, and those that may take long.
     private var short = FairQueue<WorkItem>()
     private var long = FairQueue<WorkItem>()
@@ -137,13 +135,11 @@ final class LoopWorker: @unchecked Sendable {
             }
             return true
         }
-        if barriersUnderWay < Self.barriersMax, !batch.isEmpty {
-            barriersUnderWay += 1
-            let waiting = Waiting(items: batch)
+        if !barriers.isFull, !batch.isEmpty {
+            let waiting = barriers.add(batch)
             loop.replica.readBarrier(by: number) { [self] barrier in
                 eventLoop.execute { [self] in
-                    barriersUnderWay -= 1
-                    came(barrier, for: waiting.items)
+                    came(barrier, for: barriers.take(waiting))
                     flush()
                 }
             }
@@ -153,10 +149,11 @@ final class LoopWorker: @unchecked Sendable {
         turn(leaseRead, at: now)
     }
 
-    /// `@unchecked Sendable` because the items go to another thread and back without being looked at there.
-    private final class Waiting: @unchecked Sendable {
-        let items: [WorkItem]
-        init(items: [WorkItem]) { self.items = items }
+    /// Ends all that waits for a stalled replica, which refuses what comes later.
+    func abandonRequests() {
+        came(.noQuorum, for: barriers.takeAll())
+        flush()
+        connections.dismissAll()
     }
 
     private func came(_ barrier: ReadBarrier, for items: [WorkItem]) {

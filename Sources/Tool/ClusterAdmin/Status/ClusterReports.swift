@@ -14,13 +14,14 @@ extension ClusterStatus {
         let tolerated = max(0, workingVoters - majority)
         let document: Document = [
             "cluster": .string(clusterName), "clusterID": .string(clusterID), "voters": .int(Int64(voters.count)),
-            "queryNodes": .int(Int64(queries)), "learners": .int(Int64(learners)), "failuresTolerated": .int(Int64(tolerated)), "quorum": .bool(commits),
+            "queryNodes": .int(Int64(queries)), "learners": .int(Int64(learners)), "failuresTolerated": .int(Int64(tolerated)), "quorum": .bool(quorum.holds),
             "leader": (leader ?? silentLeader).map { .string($0.name) } ?? .null, "readMode": readMode.map { .string($0) } ?? .null,
             "level": .int(level), "nodes": .array(rows), "otherClusters": sightings.document(without: clusterID),
         ]
         let newest = newestLog.map { "; \($0.name) has the newest log" } ?? ""
         let tolerance =
-            commits ? "tolerates \(Self.counted(tolerated, "failure"))" : hasQuorum ? "NO LEADER: \(answering)" : "NO QUORUM: \(answering)\(newest)"
+            hungQuorum.map { "NO QUORUM: \($0)" }
+            ?? (commits ? "tolerates \(Self.counted(tolerated, "failure"))" : hasQuorum ? "NO LEADER: \(answering)" : "NO QUORUM: \(answering)\(newest)")
         let objection = sightings.objection.map { ([$0.message] + $0.details).map { "\n\($0)" }.joined() } ?? ""
         let refused = nodes.compactMap { node in levelFinding(of: node).map { "\n\(node.name) is refused (\($0))" } }.joined()
         let size = ([Self.counted(voters.count, "voter")] + (learners > 0 ? [Self.counted(learners, "learner")] : []) + [Self.counted(queries, "query node")])
@@ -87,6 +88,7 @@ extension ClusterStatus {
         if answer.alarms.contains("DAMAGED") { return "damaged" }
         if isRefusedAsCopy(node) { return "refused" }
         if !answer.knowsLeader { return "no leader" }
+        if answer.replica?.slowness != nil { return "slow" }
         if isDeaf(node) { return "deaf" }
         if lag(of: node) > Self.lagEntries || isStale(node) { return "lagging" }
         return answer.replica?.isDraining == true ? "draining" : "healthy"
@@ -158,9 +160,12 @@ extension ClusterStatus {
             " (no other node can rebuild it: kho node restore)"
         case "DISPUTED": " (its state differs from a voter's: kho cluster verify)"
         case "ARCHIVE": node.replica?.archive?.trouble.map { " (\($0))" } ?? ""
+        case "IMPAIRED",
+            "SLOW_DISK" where node.answer?.alarms.contains("IMPAIRED") == false:
+            node.replica?.slowness.map { " (\($0))" } ?? ""
         case "TOKENS": Self.refused(node)
         case "OUT_OF_SPACE": node.replica?.spaceShortage.map { " (\($0))" } ?? ""
-        case "DEAF" where node.answer != nil && !isRefusedAsCopy(node) && node.replica?.spaceShortage == nil:
+        case "DEAF" where node.answer != nil && !isRefusedAsCopy(node) && node.replica?.spaceShortage == nil && node.replica?.slowness == nil:
             levelFinding(of: node).map { " (\($0))" } ?? " (answers here, but not the leader: is \(node.member.peer) open?)"
         default: ""
         }

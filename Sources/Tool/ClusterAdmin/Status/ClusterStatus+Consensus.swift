@@ -19,10 +19,20 @@ extension ClusterStatus {
         return follower.isActive && follower.isDeaf != true
     }
 
-    var workingVoters: Int { voters.count(where: takesPart) }
+    /// Whether the node takes part, and its disk does not hang.
+    func canWrite(_ node: Node) -> Bool { takesPart(node) && node.replica?.hungSyncMilliseconds == nil }
 
-    /// Whether there is a leader with a majority, so that writes can be committed.
-    var commits: Bool { workingVoters >= majority || silentLeader != nil }
+    var workingVoters: Int { voters.count(where: canWrite) }
+
+    /// Whether there is a leader with a majority, so that writes can be committed unless disks hang.
+    var commits: Bool { voters.count(where: takesPart) >= majority || silentLeader != nil }
+
+    /// What keeps a leader with a majority from committing; nil if nothing does.
+    var hungQuorum: String? {
+        guard silentLeader == nil, commits, workingVoters < majority else { return nil }
+        let hung = voters.filter { $0.replica?.hungSyncMilliseconds != nil }.map(\.name)
+        return "writes wait for the disk of \(hung.joined(separator: ", "))"
+    }
 
     /// Whether another node refuses this one for good, because its data directory was copied or put back.
     func isRefusedAsCopy(_ node: Node) -> Bool {
@@ -38,6 +48,7 @@ extension ClusterStatus {
     /// Whether the node can answer reads, drained or not.
     func canServe(_ node: Node) -> Bool {
         node.servesClients && node.answer?.isSound == true && node.answer?.knowsLeader == true && !isStale(node)
+            && node.replica?.hungSyncMilliseconds == nil
     }
 
     /// Whether the answers contradict each other, as they do for a moment after a node has ended or started.
@@ -60,6 +71,7 @@ extension ClusterStatus {
     }
 
     var quorum: Check {
+        if let hungQuorum { return Check(name: "quorum", holds: false, finding: hungQuorum) }
         let counted = "\(workingVoters) of \(voters.count) voters work with a leader, \(majority) are needed"
         let finding =
             if !commits && !hasQuorum {

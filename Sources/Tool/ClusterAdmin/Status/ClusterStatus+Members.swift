@@ -115,7 +115,7 @@ extension ClusterStatus {
                 "\(node.name) is still the leader: no other voter can take over", details: absences(of: voters),
                 remedy: "kho cluster status")
         }
-        guard node.isVoter, leader != nil, takesPart(node), workingVoters <= majority else { return nil }
+        guard node.isVoter, leader != nil, canWrite(node), workingVoters <= majority else { return nil }
         return "do not stop \(node.name) now: without it the cluster has no quorum"
     }
 
@@ -186,7 +186,7 @@ extension ClusterStatus {
 
     /// The voters after a change must have a working majority, and an intact state.
     private func checkRemaining(_ remaining: [Node], without node: Node) throws(Obstacle) {
-        let working = remaining.filter(takesPart)
+        let working = remaining.filter(canWrite)
         guard working.count > remaining.count / 2 else {
             throw .refused(
                 .lasting,
@@ -208,7 +208,7 @@ extension ClusterStatus {
 
     /// Voters that could lead in place of the leader.
     private var successors: [Node] {
-        voters.filter { $0.name != leader?.name && takesPart($0) && $0.replica?.isDraining != true }
+        voters.filter { $0.name != leader?.name && canWrite($0) && $0.replica?.isDraining != true }
     }
 
     /// Why the cluster cannot count on the node; nil if it can.
@@ -216,6 +216,7 @@ extension ClusterStatus {
         if isRefusedAsCopy(node) { return "its data directory was copied or put back" }
         if let finding = levelFinding(of: node) { return finding }
         guard takesPart(node) else { return node.trouble.map(Message.relayed) ?? "it does not answer the leader" }
+        guard canWrite(node) else { return "its disk hangs" }
         return node.answer?.damage == nil ? nil : "its state is damaged"
     }
 

@@ -12,6 +12,7 @@ extension ClusterStatus {
     /// Why this voter does not follow the leader; nil if it does, or if no node leads.
     func absence(of voter: Node) -> String? {
         if let trouble = voter.trouble { return "\(voter.name): \(trouble)" }
+        if voter.replica?.hungSyncMilliseconds != nil { return "\(voter.name): \("its disk hangs")" }
         guard let leader, voter.name != leader.name else { return nil }
         guard follower(voter)?.isActive == true else { return "\(voter.name) does not answer the leader" }
         let lag = lag(of: voter)

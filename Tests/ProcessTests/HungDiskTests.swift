@@ -1,0 +1,93 @@
+import Core
+import Faults
+import Harness
+import Testing
+
+extension ProcessTests {
+    /// Three voters and the query nodes `n4` and `n5`, whose syncs can hang.
+    @Processes final class HangingCluster {
+        let cluster: LocalCluster
+        private let folder: TemporaryFolder
+        private var disks: [String: SlowDisk] = [:]
+
+        init() throws {
+            folder = try TemporaryFolder(prefix: "kho-hung")
+            cluster = LocalCluster(name: "hung", folder: folder.path, programs: try World.programs)
+            for number in 1...5 { disks["n\(number)"] = try SlowDisk(of: "n\(number)", in: folder.path) }
+            cluster.placement = { [disks] in .init(environment: disks[$0]?.environment ?? [:]) }
+            // No election for a busy machine: the leader changes only by a handover.
+            cluster.extraConfiguration = "\n[consensus]\nelection_ticks = 100\n"
+            try cluster.makeAuthority()
+            try cluster.makeConsumer(agency: "a", system: "s", name: "owner")
+            try cluster.makeNodes(storage: 3, query: 2)
+            try cluster.startAll()
+            try cluster.commandWhenReady(["init"], withinMilliseconds: 60_000)
+            let catalogue = """
+                - {kind: agency, code: a}
+                - {kind: principal, agency: a, code: s}
+                - {kind: dataset, code: d, owner: a, class: sharedOnRequest,
+                   fields: [{name: name, kind: string, sensitivity: personal}]}
+                """
+            try Files.write(catalogue, to: folder.path + "/catalogue.yaml")
+            try cluster.commandWhenReady(["apply", "-f", folder.path + "/catalogue.yaml"])
+            try cluster.commandWhenReady(["put", "d", "1", "name=first"], as: "owner")
+        }
+
+        func hang(_ names: String...) throws {
+            for (name, disk) in disks { try disk.set(milliseconds: names.contains(name) ? 1_000_000_000 : 0) }
+        }
+
+        func leader() throws -> String {
+            let status = try cluster.command(["cluster", "status", "-o", "json"])
+            return status.firstMatch(of: /"leader": "(\w+)"/).map { String($0.1) } ?? ""
+        }
+
+        func read() throws -> String { try cluster.command(["get", "d", "1", "--timeout", "40s"], as: "owner") }
+
+        func expectService(_ name: String) throws {
+            try cluster.command(["put", "d", "1", "name=\(name)", "--timeout", "40s"], as: "owner")
+            #expect(try read().contains(name))
+        }
+
+        func awaitHealth(saying finding: String) async throws {
+            var said = ""
+            try await wait(for: finding, seconds: 60, saying: { said }) {
+                let health = try self.cluster.run(["cluster", "health", "-o", "json"])
+                said = health.output
+                return health.status == 2 && said.contains(finding)
+            }
+        }
+
+        func end() {
+            cluster.killAll()
+            folder.remove()
+        }
+    }
+
+    @Test func aQueryNodeWithAHungDiskSendsItsClientsToTheOther() async throws {
+        let nodes = try HangingCluster()
+        defer { nodes.end() }
+        try nodes.hang("n4")
+        try nodes.expectService("second")
+        try await nodes.awaitHealth(saying: "n4 IMPAIRED (a sync has lasted")
+        try nodes.expectService("third")
+    }
+
+    @Test func aLeaderWithAHungDiskHandsOverAndTwoHungDisksFailHealth() async throws {
+        let nodes = try HangingCluster()
+        defer { nodes.end() }
+        let first = try nodes.leader()
+        try nodes.hang(first)
+        try await nodes.awaitHealth(saying: "\(first) IMPAIRED (a sync has lasted")
+        try await wait(for: "another leader", seconds: 60) { try !["", first].contains(nodes.leader()) }
+        try nodes.expectService("second")
+
+        // A new term would stop the reads.
+        let second = try nodes.leader()
+        try nodes.hang(first, second)
+        try await nodes.awaitHealth(saying: "\(second) SLOW_DISK (a sync has lasted")
+        try await nodes.awaitHealth(saying: "writes wait for the disk of")
+        #expect(try nodes.leader() == second)
+        #expect(try nodes.read().contains("second"))
+    }
+}
