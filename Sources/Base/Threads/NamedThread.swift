@@ -1,10 +1,12 @@
 import CKhoPlatform
 import Core
 import Glibc
+import Synchronization
 
 /// A thread of its own for work that blocks; never an event loop, never the cooperative pool.
 package final class NamedThread: Sendable {
     private let thread: pthread_t
+    private let isJoinable: Atomic<Bool> = Atomic(true)
 
     private final class Body: Sendable {
         let name: String
@@ -30,9 +32,12 @@ package final class NamedThread: Sendable {
         self.thread = thread
     }
 
+    /// A thread that nobody has joined would keep its stack for good.
+    deinit { detach() }
+
     /// Waits for its end. Once.
-    package func join() { pthread_join(thread, nil) }
+    package func join() { if isJoinable.exchange(false, ordering: .relaxed) { pthread_join(thread, nil) } }
 
     /// Lets the thread end without a `join`, which must not be called then.
-    package func detach() { pthread_detach(thread) }
+    package func detach() { if isJoinable.exchange(false, ordering: .relaxed) { pthread_detach(thread) } }
 }

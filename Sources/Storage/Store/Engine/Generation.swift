@@ -79,8 +79,9 @@ final class Generation: @unchecked Sendable {
     private let pinned = Atomic<UInt64>(0)
     /// Of the last checkpoint: what transactions before it let go can be used again.
     var pinnedTransaction: UInt64 { pinned.load(ordering: .relaxed) }
-    /// What the last checkpoint on the disk shows.
-    private(set) var checkpointed: LogPosition
+    /// What the last checkpoint on the disk shows. Any thread may ask, also while one is taken.
+    var checkpointed: LogPosition { lastCheckpoint.withLock { $0 } }
+    private let lastCheckpoint: Mutex<LogPosition>
     /// Until the first checkpoint. Under `checkpointLock`.
     private var suspicion: Suspicion?
     /// What was found when the state was opened and looked through; nil if there was no reason to.
@@ -160,7 +161,7 @@ final class Generation: @unchecked Sendable {
             try Environment(folder: folder, options: options, mark: folder + "/" + Suspicion.unreadableName)
         }
         try Self.fill(environment, Self.dataFile(in: folder), files)
-        checkpointed = checkpoint?.applied ?? .zero
+        lastCheckpoint = Mutex(checkpoint?.applied ?? .zero)
         knownDamage = Mutex(try files.read(folder + "/" + Self.damagedName).map(Self.reason))
         if let checkpoint {
             // Before the first write, or LMDB would use pages again that the checkpoint needs.
@@ -311,7 +312,7 @@ final class Generation: @unchecked Sendable {
         try files.exchange(folder, "checkpoint", with: checkpoint.encoded)
         // Only now may the pages of the checkpoint before be used again.
         pin = next
-        checkpointed = summary.applied
+        lastCheckpoint.withLock { $0 = summary.applied }
         if let suspicion {
             try suspicion.end()
             self.suspicion = nil
