@@ -547,7 +547,7 @@ let package = Package(
     targets: product + tools + testTargets
 )
 
-// Tests/Fuzz/run builds the targets of FuzzTests as a program with libFuzzer. Only Kho's own code guides it.
+// Tests/Fuzz/run builds the targets of FuzzTests with libFuzzer. Libraries are not instrumented.
 if chosen == ["kho-fuzz"], let replay = package.targets.first(where: { $0.name == "FuzzTests" }) {
     let fuzzer = ["-sanitize=fuzzer,address"]
     package.targets.append(
