@@ -3,6 +3,7 @@ import KhoClient
 import Records
 import TestSupport
 import TestTLS
+import TestTraits
 import Testing
 import Wire
 
@@ -27,7 +28,7 @@ import Wire
     }
 
     /// Twelve connections of the consumer with the fewest rights ask for 600 scans each, in one write each, which find nothing.
-    @Test func manyScansOfManyConnectionsLeaveTheOthersTheirTurn() async throws {
+    @Test(.slow) func manyScansOfManyConnectionsLeaveTheOthersTheirTurn() async throws {
         let world = try await World {
             $0.examinedMax = 10
             $0.stepMilliseconds = 600_000
