@@ -25,7 +25,7 @@ struct Floor: Hashable {
     /// Of the writes. A read shows the state at its index, so none of them may be above it.
     private(set) var writes: UInt64 = 0
     /// Of all. A read shows what its index makes of the record, so a write that comes later in the order is above it. Of two reads the later one may claim the lower index: what
-    /// the states differ in is about other keys then (docs/internals/protocol.md, leases).
+    /// the states differ in is about other keys then (docs/internals/protocol.md, "applied index").
     private(set) var all: UInt64 = 0
 
     mutating func place(_ operation: RegisterOperation) {

@@ -2,7 +2,8 @@ import Glibc
 import Harness
 
 /// Makes the writes or syncs of one file fail or hang in a running process, with `strace`, and notes how much of the
-/// file was synced. The file must be written by appending with `pwrite`. Needs root.
+/// file was synced. The file must be written by appending with `pwrite`. The same happens to its `.journal`, which is
+/// overwritten. Needs root.
 package final class FailingFile {
     package enum Failure {
         /// Writes return `EIO` and write nothing.
@@ -15,6 +16,7 @@ package final class FailingFile {
 
     package let tracer: ChildProcess
     private let path: String
+    private let journalPath: String
     private let trace: String
     private let call: String
 
@@ -32,10 +34,12 @@ package final class FailingFile {
             throw .unsupported("failing a file needs root and strace (apt-get install strace)")
         }
         (self.path, self.trace) = (path, trace)
+        journalPath = path.dropLast("jsonl".count) + "journal"
         call = failure == .writeError ? "pwrite64" : "fdatasync"
         let effect = failure == .syncHang ? "delay_enter=600s" : "error=EIO"
         let arguments = [
-            "-f", "-qq", "-s", "0", "-o", trace, "-p", "\(process)", "-P", path, "-e", "signal=none",
+            "-f", "-qq", "-s", "0", "-o", trace, "-p", "\(process)", "-P", path, "-P", journalPath, "-y", "-e",
+            "signal=none",
             "-e", "trace=pwrite64,fdatasync", "-e", "inject=\(call):\(effect):when=\(Self.goodCalls + 1)+",
         ]
         do throws(ProcessError) { tracer = try ChildProcess(strace, arguments, errors: trace + ".errors") } catch {
@@ -57,21 +61,36 @@ package final class FailingFile {
         process.signal(SIGKILL)
         tracer.destroy()
         process.wait()
-        var synced: Int?
-        for line in calls {
-            if line.contains("fdatasync(") {
-                if line.hasSuffix("= 0") { synced = nil }
-            } else if synced == nil {
-                // 4711 pwrite64(7, ""..., COUNT, OFFSET) = COUNT
-                synced = line.split(separator: ", ").dropFirst(3).first.flatMap { Int($0.prefix(while: \.isNumber)) }
+        if let offset = firstUnsyncedOffset(inJournal: true) {
+            let journal = open(journalPath, O_WRONLY | O_CLOEXEC)
+            // One that could not be made is gone.
+            if journal >= 0 {
+                pwrite(journal, [UInt8](repeating: 0, count: Self.tornBytes), Self.tornBytes, offset + Self.tornBytes)
+                close(journal)
             }
         }
+        let synced = firstUnsyncedOffset(inJournal: false)
         var status = stat()
         guard stat(path, &status) == 0 else { throw .system("stat \(path)", errno: errno) }
         guard let synced, synced < status.st_size else { return 0 }
         guard truncate(path, min(status.st_size, synced + Self.tornBytes)) == 0 else {
             throw .system("truncate \(path)", errno: errno)
         }
-        return status.st_size - synced
+        // Lines that the journal has synced do not count.
+        let lastSync = calls.lastIndex { $0.contains("fdatasync(") && $0.hasSuffix("= 0") } ?? -1
+        return firstUnsyncedOffset(inJournal: false, after: lastSync).map { status.st_size - $0 } ?? 0
+    }
+
+    private func firstUnsyncedOffset(inJournal: Bool, after call: Int = -1) -> Int? {
+        var offset: Int?
+        for line in calls.dropFirst(call + 1) where line.contains(".journal>") == inJournal {
+            if line.contains("fdatasync(") {
+                if line.hasSuffix("= 0") { offset = nil }
+            } else if offset == nil {
+                // 4711 pwrite64(7</PATH>, ""..., COUNT, OFFSET) = COUNT
+                offset = line.split(separator: ", ").dropFirst(3).first.flatMap { Int($0.prefix(while: \.isNumber)) }
+            }
+        }
+        return offset
     }
 }

@@ -68,21 +68,14 @@ package final class Observations: Sendable {
         let file: HistoryFile
     }
     private let state: Mutex<State>
-    private let areReadsInOrder: Bool
 
-    /// - Parameters:
-    ///   - path: of the file that the notes are written to as well.
-    ///   - areReadsInOrder: a linearizable read shows no less than its client saw before, of whatever key: so without leases, under which what a node lacks may be about
-    ///     others. Writes are in order in any case, and what may be stale never is.
-    package init(path: String, areReadsInOrder: Bool) throws(ProcessError) {
-        state = Mutex(State(file: try HistoryFile(path: path)))
-        self.areReadsInOrder = areReadsInOrder
-    }
+    /// - Parameter path: of the file that the notes are written to as well.
+    package init(path: String) throws(ProcessError) { state = Mutex(State(file: try HistoryFile(path: path))) }
 
+    /// Whether a client's indexes never fall. That of a read may, by entries that are about other keys.
     private func isInOrder(_ action: Call.Action) -> Bool {
         switch action {
-        case .read: areReadsInOrder
-        case .staleRead: false
+        case .read, .staleRead: false
         case .put, .putIfAbsent, .replace, .delete: true
         }
     }

@@ -39,6 +39,7 @@ extension Run {
         }
         count(calls, &verdict)
         verdict.refusals = observations.refusals
+        if let bound = scenario.bounds.callWithinMilliseconds { verdict.checks.append(Self.service(calls, within: bound)) }
         verdict.evidence = Evidence(calls) { register.textBytes($0) }
 
         // Without what was there in the end too, so that everything else is judged.
@@ -70,6 +71,23 @@ extension Run {
         verdict.checks.append(.init(claim: "no process ended of itself, none broke an invariant", violations: watch.violations))
         verdict.checks.append(.init(claim: "no answer that no fault explains", violations: observations.oddities))
         verdict.checks.append(.init(claim: "the leader's memory, log and state are within their bounds", violations: excess(watch)))
+    }
+
+    /// Whether every client was served throughout. A stale read proves nothing of the cluster.
+    private static func service(_ calls: [Call], within milliseconds: Int) -> Verdict.Check {
+        var since: [Int: UInt64] = [:]
+        var violations: [String] = []
+        for call in calls {
+            if case .staleRead = call.action { continue }
+            let began = since[call.client] ?? call.called
+            let waited = ((call.returned == .max ? call.called : call.returned) - began) / 1_000_000
+            if waited > milliseconds { violations.append("client \(call.client) was not served for \(waited) ms") }
+            switch call.outcome {
+            case .read, .written, .conflict: since[call.client] = nil
+            case .unknown, .pending, .refused: since[call.client] = began
+            }
+        }
+        return .init(claim: "every client is served within \(milliseconds) ms, during the faults too", violations: violations)
     }
 
     /// What the partner was shown.

@@ -50,7 +50,7 @@ import Synchronization
         try await stage.form()
         tell("\(scenario.name): the cluster stands; \(seconds) s of load and \(schedule.occurrences.count) faults; seed \(seed)")
 
-        let observations = try Observations(path: folder + "/history.jsonl", areReadsInOrder: scenario.readMode != .lease)
+        let observations = try Observations(path: folder + "/history.jsonl")
         let first = try stage.client(startingAt: 0, deadline: .seconds(20))
         defer { first.close() }
         let register = try await register(Register.code, by: first)

@@ -89,6 +89,8 @@ package struct Scenario: Equatable, Sendable {
         /// After each heal every voter follows the leader's log again, within so many milliseconds and while clients go on; in a run of the whole length some of them must have been
         /// sent another's state for it. nil: nothing is claimed of that.
         package var caughtUpWithinMilliseconds: Int?
+        /// Each client has a call succeed within this time of its last, while the faults last too. Nil: nothing is claimed of that.
+        package var callWithinMilliseconds: Int?
     }
 
     package var name: String

@@ -53,6 +53,7 @@ extension Scenario {
         bounds.leaderLog = try reader.size("bounds.leader_log", in: 1 << 20...1 << 40) ?? bounds.leaderLog
         bounds.leaderSegments = try reader.size("bounds.leader_segments", in: 1 << 20...1 << 40)
         bounds.leaderState = try reader.size("bounds.leader_state", in: 1 << 20...1 << 40)
+        bounds.callWithinMilliseconds = try reader.integer("bounds.call_within_milliseconds", in: 1...600_000)
         bounds.caughtUpWithinMilliseconds = try reader.integer("bounds.caught_up_within_milliseconds", in: 1...600_000)
         try readLogFaults(reader)
         try readCopies(reader)

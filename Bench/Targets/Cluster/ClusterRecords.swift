@@ -228,8 +228,10 @@ package final class ClusterRecords: Sendable {
         return true
     }
 
-    /// An index of the log that every later write is above.
-    func logIndex() async throws -> LogIndex { try await client.get(dataset.markerKey, from: state).info.appliedIndex }
+    /// An index of the log that every later write is above, and no earlier one. That of a GET may skip entries.
+    func logIndex() async throws -> LogIndex {
+        try await client.describe("", state, after: DatasetID(0), nil).info.appliedIndex
+    }
 
     /// The first number of a range of keys that no other run or generator gets.
     package func takeImportRange() async throws -> UInt64 {

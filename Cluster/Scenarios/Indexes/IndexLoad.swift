@@ -1,12 +1,12 @@
 import Core
 import KhoClient
 
-/// The clients of a scenario with `[index]`. Writers change records all around the build's cursor. Readers ask for the
+/// The clients of a scenario with `[index]`. Writers change records all over the dataset. Readers ask for the
 /// records of a holder, and compare each answer with the acknowledged writes.
 @Director final class IndexLoad {
     private(set) var licences: Licences
-    /// The share of the keys that the index in progress covers; nil once all indexes are built.
-    var builtShare: Double? = 0
+    /// Whether an index is not built yet.
+    var isBuilding: Bool = true
     /// Wrong answers, and errors that no fault explains.
     private(set) var violations: [String] = []
     /// Operations that were acknowledged.
@@ -21,8 +21,8 @@ import KhoClient
     private var isRunning = true
     private var tasks: [Task<Void, Never>] = []
 
-    /// "At the cursor" is within so many slots of where it was last seen: four steps of the build.
-    private static let nearSlots = 4_096
+    /// A read during the build covers so many slots on each side of one.
+    private static let nearSlots = 512
 
     init(_ licences: Licences, seed: UInt64) {
         (self.licences, nextSerial, random) = (licences, licences.slots, SeededRandom(seed: seed))
@@ -54,20 +54,13 @@ import KhoClient
 
     func below(_ bound: Int) -> Int { Int(random.next() % UInt64(bound)) }
 
-    /// Every second slot is at the cursor, and the others are anywhere.
-    private func someSlot() -> Int {
-        guard let builtShare, below(2) == 0 else { return below(licences.slots) }
-        let slot = Int(builtShare * Double(licences.slots)) + below(2 * Self.nearSlots) - Self.nearSlots
-        return (0..<licences.slots).contains(slot) ? slot : below(licences.slots)
-    }
-
-    /// Adds as many records as it deletes, on average, so the share of entries keeps telling where the cursor is.
+    /// Adds as many records as it deletes, on average.
     /// The client's session repeats a write until its outcome is known.
     private func write(by client: KhoClient) async {
         var changes: [(slot: Int, holder: Int?)] = []
         var operations: [WriteOperation] = []
         for _ in 0..<random.pick([1, 1, 2, 8]) {
-            let slot = someSlot()
+            let slot = below(licences.slots)
             guard lastWrite.updateValue(.max, forKey: slot) != .max else { continue }
             let kinds: [WriteOperation.Kind] =
                 licences.holder(of: slot) == nil ? [.put, .delete] : [.put, .update, .delete, .delete]
@@ -91,11 +84,11 @@ import KhoClient
 
     /// Asks within a range of keys during the build, since each question would read the whole dataset.
     private func read(by client: KhoClient) async {
-        guard builtShare != nil else {
+        guard isBuilding else {
             return await ask(for: changedHolders.last ?? 0, within: 0..<licences.slots, by: client)
         }
-        let slot = someSlot()
-        let range = max(0, slot - Self.nearSlots / 8)..<slot + Self.nearSlots / 8
+        let slot = below(licences.slots)
+        let range = max(0, slot - Self.nearSlots)..<slot + Self.nearSlots
         await ask(for: licences.holder(of: slot) ?? slot / 2 % licences.holders, within: range, by: client)
     }
 

@@ -60,10 +60,11 @@ import KhoClient
                 let sofar = (kills: trouble.tally.begunCount, writes: load.writes - writesBefore)
                 if let leader = await stage.leader(), let all = await indexes(on: [leader]).first?.answer {
                     entries = all.reduce(0) { $0 + $1.entries }
-                    if let index = all.first(where: { $0.state == .building }) {
-                        (during, load.builtShare) = (sofar, Double(index.entries) / Double(max(1, index.records)))
+                    if all.contains(where: { $0.state == .building }) {
+                        during = sofar
                     } else if !all.isEmpty {
-                        (buildSeconds, load.builtShare) = (MonotonicTime.now().milliseconds(since: start) / 1_000, nil)
+                        load.isBuilding = false
+                        buildSeconds = MonotonicTime.now().milliseconds(since: start) / 1_000
                     }
                 }
                 try? await Task.sleep(for: .milliseconds(50))

@@ -178,7 +178,7 @@ import KhoClient
     }
 
     /// A node collects rows in steps, so they may be older than the index of their answer.
-    /// Under a lease an answer may claim an index before an acknowledged write, but only if that changes nothing in it.
+    /// An answer may claim an index before an acknowledged write, but only if that changes nothing in it.
     private func take(_ records: [Record], _ info: ReplyInfo, into reading: inout Reading) {
         let (known, index) = (reading.indexes, max(info.appliedIndex.rawValue, reading.indexes.lowerBound))
         reading.indexes = known.lowerBound...(known.upperBound == .max ? index : max(index, known.upperBound))

@@ -22,7 +22,7 @@ import KhoClient
         writer.note(records: first, grants: Citizens.grants, at: 0...0)
 
         var seeds: SeededRandom = .init(seed: run.seed)
-        let observations: Observations = try .init(path: run.folder + "/history.jsonl", areReadsInOrder: false)
+        let observations: Observations = try .init(path: run.folder + "/history.jsonl")
         let client: KhoClient = try site.client(as: "client", deadline: .seconds(YearSite.patienceSeconds))
         defer { client.close() }
         traffic = Traffic(run.scenario.workload, try await run.register(Register.code, by: client), observations)

@@ -21,16 +21,21 @@ package final class NamedThread: Sendable {
     package init(_ name: String, _ run: @escaping @Sendable () -> Void) {
         var thread = pthread_t()
         let body = Unmanaged.passRetained(Body(name, run))
-        let code = pthread_create(&thread, nil, { argument in
-            guard let argument else { return nil }
-            let body = Unmanaged<Body>.fromOpaque(argument).takeRetainedValue()
-            kho_name_thread(body.name)
-            body.run()
-            return nil
-        }, body.toOpaque())
+        let code = pthread_create(
+            &thread, nil,
+            { argument in
+                guard let argument else { return nil }
+                let body = Unmanaged<Body>.fromOpaque(argument).takeRetainedValue()
+                kho_name_thread(body.name)
+                body.run()
+                return nil
+            }, body.toOpaque())
         invariant(code == 0, "no thread for \(name): errno \(code)")
         self.thread = thread
     }
+
+    /// Has the calling thread run soon after each wake-up, for one that does little at a time while clients wait.
+    package static func preferLatency() { kho_prefer_latency() }
 
     /// A thread that nobody has joined would keep its stack for good.
     deinit { detach() }

@@ -132,23 +132,34 @@ package final class Replica: Sendable {
 
     /// Calls when the state here contains everything that was acknowledged anywhere before this call. All barriers that wait here
     /// share one question to a quorum.
-    package func readBarrier(_ completion: @escaping @Sendable (ReadBarrier) -> Void) {
-        guard !standing.refusesRequests else { return completion(.noQuorum) }
-        context.report(.read(context.host.now(), completion))
+    ///
+    /// - Parameter lane: the number of a thread that has connections of its own to the voters
+    ///   (`ReplicaTransport.send(_:to:reads:)`), from 0 on. It is mostly told on that thread.
+    package func readBarrier(by lane: Int? = nil, _ completion: @escaping @Sendable (ReadBarrier) -> Void) {
+        let askedAt = context.host.now()
+        barriers.confirm(by: lane) { [barriers, applyLane] answer in
+            applyLane.noteInterest()
+            guard case let .confirmed(index) = answer else { return completion(answer == .applied ? .passed : .noQuorum) }
+            barriers.wait(for: index, askedAt: askedAt, completion)
+        }
     }
 
-    /// The same for a thread that has connections of its own to the voters (`ReplicaTransport.send(_:to:reads:)`): it is told on that thread, mostly. `lane`: the thread's number, from 0 on; nil for
-    /// one without.
-    package func readBarrier(by lane: Int?, _ completion: @escaping @Sendable (ReadBarrier) -> Void) {
-        guard let lane, !standing.refusesRequests else { return readBarrier(completion) }
-        barriers.readBarrier(by: lane, completion)
+    /// The first half of a barrier, for reads that wait only for the entries that can change their answers.
+    package func readIndex(by lane: Int?, _ completion: @escaping @Sendable (ReadIndex) -> Void) {
+        barriers.confirm(by: lane) { [barriers] answer in
+            if case let .confirmed(index) = answer { barriers.whenNoted(index, completion) } else { completion(answer) }
+        }
+    }
+
+    /// The second half: calls when the state here shows the confirmed index.
+    package func whenApplied(_ index: LogIndex, _ completion: @escaping @Sendable (ReadBarrier) -> Void) {
+        guard !standing.refusesRequests else { return completion(.noQuorum) }
+        applyLane.noteInterest()
+        barriers.wait(for: index, askedAt: nil, completion)
     }
 
     /// Milliseconds since the state here was known to be current; nil if it never was.
     package var stalenessMilliseconds: UInt64? { barriers.stalenessMilliseconds }
-
-    /// Whether large writes should wait, since the state's file would grow by all that they write.
-    package var isCheckpointBehind: Bool { applyLane.isCheckpointBehind }
 
     // MARK: The archive
 

@@ -30,8 +30,8 @@ enum ReplicaMessage: Equatable, Sendable {
     case stateDigest(scheme: UInt8, StateDigest)
     /// The leader has applied this step of a long job, and asks to be told when the receiver has.
     case stepQuestion(LogPosition)
-    /// The sender has applied the step at this index. If it takes groups of steps, a byte 1 follows.
-    case stepReport(LogIndex, wanting: StepSize = .whole)
+    /// The sender has applied the step at this index. Release 0.6.0 may add a byte, which is ignored.
+    case stepReport(LogIndex)
     /// Asks a voter that knows `Level.comparesClocks` for its wall clock. `askedAt`: the sender's monotonic clock.
     case clockQuestion(askedAt: Int64)
     /// `wall`: milliseconds since 1970.
@@ -130,10 +130,9 @@ enum ReplicaMessage: Equatable, Sendable {
             out.write(UInt8(12))
             out.write(position.index.rawValue)
             out.write(position.term.rawValue)
-        case let .stepReport(index, size):
+        case let .stepReport(index):
             out.write(UInt8(13))
             out.write(index.rawValue)
-            if size != .whole { out.write(size.rawValue) }
         }
         return out.bytes
     }
@@ -158,9 +157,7 @@ enum ReplicaMessage: Equatable, Sendable {
             case 12:
                 let index = LogIndex(try reader.readUInt64())
                 return .stepQuestion(LogPosition(index: index, term: Term(try reader.readUInt64())))
-            case 13:
-                let index = LogIndex(try reader.readUInt64())
-                return .stepReport(index, wanting: reader.isAtEnd ? .whole : StepSize(rawValue: try reader.readUInt8()) ?? .whole)
+            case 13: return .stepReport(LogIndex(try reader.readUInt64()))
             case 14:
                 let id = try reader.readUInt64()
                 return .forward(id: id, payloads: try Self.group(&reader) { reader throws(DecodingError) in

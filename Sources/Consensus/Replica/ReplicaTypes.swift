@@ -85,6 +85,16 @@ package enum ReadBarrier: Equatable, Sendable {
     case noQuorum
 }
 
+/// What the cluster has said to a read that need not wait for every entry.
+package enum ReadIndex: Equatable, Sendable {
+    /// The state here contains everything that was acknowledged before the read was asked for.
+    case applied
+    /// Nothing after this index was, but the state may lack entries up to it (`Replica.scope(through:snapshot:)`).
+    case confirmed(LogIndex)
+    /// As `ReadBarrier.noQuorum`.
+    case noQuorum
+}
+
 /// Why a replica had to stop. The process ends in good order.
 package enum ReplicaFailure: Error, Sendable, CustomStringConvertible {
     case log(LogError)
@@ -140,7 +150,7 @@ package struct ReplicaOptions: Sendable {
     /// How long readers are kept from what was committed, as long as none of them waits for it and the state's map is not nearly full: a page that many entries of this time change is
     /// written once.
     package var commitPauseMilliseconds: UInt64 = 0
-    /// Whether clients wait here for what becomes of their writes. Then applying stands back only while imports are applied, and otherwise always.
+    /// Whether clients wait here for what becomes of their writes. Elsewhere applying has a lower priority.
     package var isWaitedFor = false
     /// Microseconds from the beginning of one batch of proposals to that of the next on a leader, if the next has not many bytes; where the one had fewer proposals than `batchSiblings` only until it is
     /// committed (`ProposalBatches`).
@@ -219,4 +229,6 @@ package struct ReplicaStatus: Sendable {
     package var slowDisk: Slowness?
     /// The age of the log's sync in progress.
     package var pendingSyncMilliseconds: Int64 = 0
+    /// The pace of imports and long jobs.
+    package var bulk: BulkStatus = BulkStatus()
 }

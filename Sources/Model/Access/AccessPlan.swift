@@ -68,6 +68,8 @@ package final class AccessPlan: Sendable {
     package let probed: FieldMask
     /// Whether there is a field that every record shows, so that its reader knows which keys there are.
     package let showsEveryKey: Bool
+    /// Whether the dataset has a replaced index. Any step of a build may then change the catalogue, and `folding`.
+    package let hasReplacedIndex: Bool
     /// Whether some of the grants, without the others, would allow a put only by a condition. Such a writer may put if absent, and
     /// a further grant must not take that away. False below `Level.three`.
     package let putsByCondition: Bool
@@ -243,6 +245,7 @@ package final class AccessPlan: Sendable {
         let unique = UniqueRights(dataset, grants)
         self.unique = unique
         folding = catalogue.folding(of: dataset)
+        hasReplacedIndex = dataset.indexes.contains(where: \.isReplaced)
         writableEverywhere = everywhere
         writableFreely = everywhere?.subtracting(unique.barred)
         (needsProbe, probed) = (unique.barred, unique.probed)

@@ -37,15 +37,13 @@ package struct TurnMetrics: Equatable, Sendable {
     /// Reads of records that were answered by a read lease, and behind a barrier. A step of a scan or a count is one, whatever came of it.
     package var leased = 0
     package var behindBarrier = 0
-    /// Commands of clients that were proposed.
-    package var proposed: Int = 0
-    /// Large writes that did not begin as they came, so that readers need not wait.
+    /// Large writes that did not begin as they came, so that small requests need not wait.
     package var largeWritesHeld = 0
     /// Turns after which the loop went on looking at its sockets before it slept.
     package var lookedOn = 0
     /// Scans that began with a brief step.
     package var briefScans = 0
-    /// How often a step has paused because the loop was cold.
+    /// How often a step has paused because the loop was cold, or had short requests.
     package var pauses = 0
     /// Whole minutes for which the loop has been cold without a break.
     package var coldMinutes = 0

@@ -33,7 +33,7 @@ package struct QuerySettings: Sendable {
     package var handlesByTokenMax = Limits.handlesByToken
     /// Bytes after which a connection is to be replaced by another, with other keys.
     var tlsKeyBytesMax = Limits.tlsKeyBytes
-    /// The clock that patience and the gaps between large writes are measured by.
+    /// The clock that patience and the waits of large writes are measured by.
     package var clock: @Sendable () -> MonotonicTime = { MonotonicTime.now() }
     /// Counts the pages that the calling thread has read from the disk. With nil no loop is ever cold (`StepPacer`).
     package var diskReads: (@Sendable () -> Int)?
@@ -47,6 +47,8 @@ package struct QuerySettings: Sendable {
     package var examinedMax = Limits.scanExaminedRecords
     /// Milliseconds of requests that an event loop answers before it reads its sockets again.
     package var turnMilliseconds: Double = 5
+    /// For so long after a short request a loop expects another, and its scans pause often (`StepPacer`).
+    var sharedMilliseconds: UInt64 = 100
     /// Microseconds that an event loop goes on looking at its sockets after it has answered, before it sleeps; 0 for never.
     package var busyPollMicroseconds = Limits.busyPollMicroseconds
     /// Bytes after which a batch of a scan ends.
@@ -55,8 +57,8 @@ package struct QuerySettings: Sendable {
     package var disclosureBacklogBytes = Limits.disclosureBacklogBytes
     /// Asks the members how long they keep deleted data.
     package var memberTerms: MemberTermsSource = { _ in [] }
-    /// How far apart large writes are begun before anybody has waited.
-    var writePace = WritePace()
+    /// Replaces the cluster's window for large writes.
+    var bulkWindowBytes: Int?
 
     package init(node: String, version: String, clusterName: String, clusterID: ClusterID) {
         self.node = node

@@ -22,6 +22,8 @@ struct ClosedFiles {
         for log in Set(files.map(\.log)).sorted() {
             var rest = files.filter { $0.log == log }[...]
             while let file = rest.first, hasExpired(file, keptFrom: day, marks: marks) {
+                // A copy that was put back may have brought one.
+                try disk.remove(LineJournal.path(of: path(file, compressed: false)))
                 try disk.remove(path(file, compressed: true))
                 try disk.remove(path(file, compressed: false))
                 // One by one, so that a power cut leaves no gap.
@@ -67,6 +69,7 @@ struct ClosedFiles {
     /// the disk may lack the space. Returns false, and keeps both, if the two forms differ.
     func compress(_ file: LogFile, marks: KeptMark.Source = { _, _ in [] }) throws(DiskError) -> Bool {
         let (plain, compressed) = (path(file, compressed: false), path(file, compressed: true))
+        try JournalLines.complete(plain, on: disk)
         guard let stamp = try disk.stamp(of: plain) else { return true }
         let folder = try disk.openFolder(options.folder)
         switch try FileForms(file, in: options.folder, on: disk) {

@@ -71,7 +71,10 @@ package final class DisclosureLog: Sendable {
         thread.publish(at: options.wallClock())
         progress.withLock { $0.numbers = [$0.queue.first.log] }
         // It is never joined, since it may hang in a sync for good.
-        NamedThread("kho-disclosures") { thread.run() }.detach()
+        NamedThread("kho-disclosures") {
+            NamedThread.preferLatency()
+            thread.run()
+        }.detach()
     }
 
     /// Whether lines can be written. Costs a few atomic loads and a read of the clock.

@@ -8,6 +8,8 @@ extension Limits {
     static let disclosureCheckBytes = 1 << 20
     /// Free bytes below which `counts` wait in memory, so that they do not fail the log on a full disk.
     static let disclosureCountsFreeBytes = 4 << 20
+    /// Bytes of a `LineJournal`, some 600 lookups, and of the largest batch that goes into it.
+    package static let disclosureJournalBytes: Int = 256 << 10, disclosureJournalBatchBytes: Int = 8 << 10
     /// Marks that wait in memory, some 100 KB each at most. Older ones are made again from the files.
     static let disclosureHeldMarks = 16
     /// Bytes of a buffer of lines that are kept after a large batch.

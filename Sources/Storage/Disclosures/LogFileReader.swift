@@ -11,6 +11,8 @@ package final class LogFileReader {
     package var restBytes: Int { buffer.count - start }
 
     private let file: any OpenFile
+    /// For a copy, or the disk of a node that has not started since a power cut.
+    private let journal: JournalLines?
     private var fileOffset = 0
     /// The inflater; nil for a plain file.
     private var stream: ZlibStream?
@@ -33,6 +35,7 @@ package final class LogFileReader {
             opened = try disk.open(folder + "/" + name.name, .read)
         }
         file = opened
+        journal = name.isCompressed ? nil : try JournalLines.of(folder + "/" + name.name, on: disk)
         if name.isCompressed { stream = ZlibStream(inflating: .gzip) }
     }
 
@@ -63,7 +66,8 @@ package final class LogFileReader {
 
     /// Returns the file's next bytes; none at its end.
     private func readPiece() throws(DiskError) -> [UInt8] {
-        let piece = try file.read(Self.pieceBytes, at: fileOffset)
+        var piece = try file.read(Self.pieceBytes, at: fileOffset)
+        journal?.fill(&piece, at: fileOffset, count: Self.pieceBytes)
         fileOffset += piece.count
         return piece
     }

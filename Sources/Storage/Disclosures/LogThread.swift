@@ -55,7 +55,7 @@ final class LogThread {
     }
 
     private func turn(_ work: DisclosureLog.Work, looks: Bool) {
-        if work.leftLog == writer.name.log { writer.beginNewLog() }
+        if work.leftLog == writer.name.log { watched { writer.beginNewLog() } }
         if looks { checkFolder() }
         let time = options.wallClock()
         let isDue = period != time / Limits.disclosureCountsMilliseconds || !work.cuts.isEmpty || work.isLast
@@ -72,7 +72,7 @@ final class LogThread {
         }
         for append in work.appends { writer.add(append.lines, at: time) }
         if isDurable {
-            writer.closeFile(unlessOf: LocalDay(at: time))
+            watched { writer.closeFile(unlessOf: LocalDay(at: time)) }
             if isDue, hasSpaceForCounts { writer.add(LineBatch(takeCounts()), at: time) }
             if writer.hasBatch { isDurable = write() }
         }

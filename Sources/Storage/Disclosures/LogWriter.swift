@@ -1,5 +1,6 @@
 import Core
 import Cryptography
+import Glibc
 
 /// The open file of a log, with its running hash and sums. Owned by one thread; blocks for the disk.
 ///
@@ -61,6 +62,12 @@ final class LogWriter {
         // A killed process may have left names and lines unsynced, which a mark must not cover.
         try disk.syncName(of: options.folder)
         try opened.sync()
+        for name in try disk.names(in: options.folder).compactMap(LineJournal.file) {
+            do throws(DiskError) { try JournalLines.complete(options.folder + "/" + name, on: disk) } catch {
+                // A copy that was put back read-only. Its readers still find the journal.
+                guard error.errno == EACCES else { throw error }
+            }
+        }
         if let last = files.last {
             if !last.isCompressed { try disk.open(options.folder + "/" + last.name, .read).syncData() }
             if isUnused || (last.log, last.number) >= (name.log, name.number) {
@@ -95,6 +102,7 @@ final class LogWriter {
     /// Leaves the log for a new one. Its number is higher, so that the next start continues it.
     func beginNewLog() {
         file?.retract()
+        file?.close()
         (file, size, hash, sums) = (nil, 0, SHA256(), MarkSums())
         go(to: LogFile(log: name.log &+ 1 &+ SystemRandom.uint64() >> 16, number: 1))
     }
@@ -105,7 +113,10 @@ final class LogWriter {
     }
 
     /// Gives up the file and the folder's lock.
-    func end() { (file, folder) = (nil, nil) }
+    func end() {
+        file?.close()
+        (file, folder) = (nil, nil)
+    }
 
     // MARK: A batch
 
@@ -153,6 +164,7 @@ final class LogWriter {
         }
         take(until: batch.count)
         if hasBatch { options.wrote(name, UInt64(size), time) }
+        if hasBatch, let folder { file?.addJournalIfDue(in: folder.handle, options) }
         lines.removeAll(keepingCapacity: batch.capacity <= Limits.disclosureBufferBytes)
         batch.removeAll(keepingCapacity: batch.capacity <= Limits.disclosureBufferBytes)
         if size >= options.fileBytesMax { closeFile() }
@@ -175,6 +187,7 @@ final class LogWriter {
 
     private func closeFile() {
         cut()
+        file?.close()
         (file, size, hash) = (nil, 0, SHA256())
         name.number &+= 1
     }

@@ -28,6 +28,7 @@ struct MarkedFiles {
         let (path, bytes): (String, UInt64) = (options.folder + "/" + kept.file.name, kept.mark.position.bytes)
         // The plain form first, since compression removes it last.
         if let plain = try options.disk.stamp(of: path), plain.bytes >= bytes { return true }
+        if let lines = try JournalLines.of(path, on: options.disk), lines.end >= bytes { return true }
         guard let size = try options.disk.stamp(of: path + ".gz")?.bytes, size >= 4 else { return false }
         // ISIZE of RFC 1952: the uncompressed size, little-endian.
         let trailer: [UInt8] = try options.disk.open(path + ".gz", .read).read(4, at: size - 4)

@@ -19,6 +19,15 @@ struct OpenLogFile {
     private var confirmedBytes: Int = 0
     /// The sizes that this process may have given the file.
     private var sizes: ClosedRange<Int> = 0...0
+    /// Nil before it is made, and after it has failed.
+    private var journal: LineJournal?
+    private var hasMadeJournal: Bool = false
+    /// The last bytes of the file, which are durable only in the journal, and where they begin.
+    private var journaled: [UInt8] = []
+    private var journaledFrom: Int = 0
+    /// The last write has failed, so nothing is known of the pages that were not synced before.
+    private var hasFailed: Bool = false
+    private var batches: Int = 0
 
     /// Creates an empty file.
     init(_ path: String, day: LocalDay, on disk: any Disk) throws(DiskError) {
@@ -34,15 +43,54 @@ struct OpenLogFile {
     mutating func write(_ bytes: [UInt8]) throws(DiskError) -> UInt64 {
         let end: Int = confirmedBytes + bytes.count
         sizes = confirmedBytes...end
+        // Also after a write that has succeeded, but was not confirmed.
+        let isRetry = exchange(&hasFailed, with: true) || journaledFrom + journaled.count != confirmedBytes
+        if isRetry, !journaled.isEmpty { try handle.write(journaled, at: journaledFrom) }
         try handle.write(bytes, at: confirmedBytes)
         let start: MonotonicTime = .now()
-        try handle.syncData()
+        if !isRetry, try addToJournal(bytes) {
+            journaled += bytes
+        } else {
+            try handle.syncData()
+            journal?.rewind()
+            journaled.removeAll(keepingCapacity: true)
+            journaledFrom = end
+        }
+        hasFailed = false
         sizes = end...end
         return MonotonicTime.now().nanoseconds(since: start)
     }
 
+    private mutating func addToJournal(_ bytes: [UInt8]) throws(DiskError) -> Bool {
+        guard journal?.takes(bytes.count) == true, var used = journal.take(), try used.add(bytes, at: confirmedBytes)
+        else { return false }
+        journal = used
+        return true
+    }
+
     /// Accepts the last write, which has succeeded.
     mutating func confirm() { confirmedBytes = sizes.upperBound }
+
+    /// Counts a batch, and makes the journal when that is due. Without one, the file itself is synced.
+    mutating func addJournalIfDue(in folder: any OpenFolder, _ options: DisclosureLog.Options) {
+        batches += 1
+        guard journal == nil, journaled.isEmpty, batches % options.batchesBeforeJournal == 0, options.allowsJournal()
+        else { return }
+        hasMadeJournal = true
+        journal = try? LineJournal(of: handle.path, bytes: options.journalBytes, in: folder, on: disk)
+    }
+
+    /// Syncs the file and removes its journal. If that fails twice, the journal stays for `JournalLines.complete`.
+    func close() {
+        guard hasMadeJournal else { return }
+        if hasFailed || (try? handle.syncData()) == nil {
+            do throws(DiskError) {
+                try handle.write(Array(journaled.prefix(max(0, confirmedBytes - journaledFrom))), at: journaledFrom)
+                try handle.syncData()
+            } catch { return }
+        }
+        try? disk.remove(LineJournal.path(of: handle.path))
+    }
 
     /// Returns nil if the path still names this file, with what was written.
     func displacement() throws(DiskError) -> Displacement? {

@@ -94,7 +94,7 @@ package struct ReadView: ~Copyable {
         if let end { last = dataset + end }
         return try Self.scan(
             reader.transaction, databases.records, from: first, to: last, prefix: dataset + prefix, through: plan, for: action, examinedMax: examinedMax,
-            PauseCheck(self), body)
+            PauseCheck(self, isScan: true), body)
     }
 
     private static func scan(

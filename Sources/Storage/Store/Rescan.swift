@@ -84,7 +84,7 @@ extension RescannedDataset {
                 let last = all.count - 1
                 all[last].found.records += 1
                 all[last].found.digest = all[last].found.digest &+ RecordsDigest(key: cursor.key, record: cursor.value)
-                if let content = content(key: cursor.key, cursor.value, of: dataset, digestion, &audit) {
+                if let content = content(key: cursor.key, cursor.value, of: dataset, digestion, &audit, transaction, databases) {
                     all[last].content = all[last].content &+ content
                 } else {
                     all[last].damaged += 1
@@ -99,14 +99,15 @@ extension RescannedDataset {
 
     /// Nil for a damaged record. The audit takes a sound one.
     private static func content(
-        key: RawSpan, _ value: RawSpan, of dataset: DatasetID, _ digestion: ContentDigestion?, _ audit: inout IndexAudit
+        key: RawSpan, _ value: RawSpan, of dataset: DatasetID, _ digestion: ContentDigestion?, _ audit: inout IndexAudit,
+        _ transaction: borrowing ReadTransaction, _ databases: Databases
     ) -> RecordsDigest? {
         guard key.byteCount > 4 else { return nil }
         do throws(RecordError) {
             let record = try RecordView(value)
             let own = key.extracting(4..<key.byteCount)
             try record.verify(key: own)
-            audit.add(record, key: own, of: dataset)
+            audit.add(record, key: own, of: dataset, transaction, databases)
             guard let digestion else { return RecordsDigest() }
             return digestion.digest(key: own, record)
         } catch { return nil }

@@ -189,7 +189,12 @@ package final class StateStore: Sendable {
     /// applied since the last one is left. By the apply thread only, and so is `commit`.
     package func stage(_ entries: [LogEntry]) throws(StoreError) -> [CommandOutcome?] {
         guard !entries.isEmpty else { return [] }
-        do throws(StoreError) { return try current.withLock { $0.writer }.apply(entries) } catch { throw named(error) }
+        let writer = current.withLock { $0.writer }
+        // A hint ends a portion of the apply lane.
+        if let hint = HintPrefetch.hint(in: entries[entries.count - 1]) {
+            try? withReadView { view throws(StoreError) in writer.prefetch.fetch(hint, view) }
+        }
+        do throws(StoreError) { return try writer.apply(entries) } catch { throw named(error) }
     }
 
     /// Entries of indexes that what is staged has written or removed. Each may change a page, as an operation does, and

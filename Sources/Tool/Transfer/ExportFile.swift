@@ -145,6 +145,7 @@ package struct ExportFile: ~Copyable {
         }
         isTorn = true
         try file.write(pending)
+        if bytes % Limits.unsyncedOutputBytes + pending.count >= Limits.unsyncedOutputBytes { try file.sync() }
         isTorn = false
         bytes += pending.count
         pending.removeAll(keepingCapacity: true)

@@ -74,21 +74,21 @@ import Testing
     }
 
     /// What was promised to be in order is marked so in the file, and nothing else.
-    @Test(arguments: [true, false]) func sessionsAreOfWhatIsInOrder(areReadsInOrder: Bool) throws {
+    @Test func sessionsAreOfWhatIsInOrder() throws {
         let folder = try TemporaryFolder(prefix: "kho-observations")
         let path = folder.path + "/history.jsonl"
-        let observations = try Observations(path: path, areReadsInOrder: areReadsInOrder)
+        let observations = try Observations(path: path)
         for action in [Call.Action.read, .staleRead(9), .put(1), .putIfAbsent(2), .replace(at: 3, new: 4), .delete] {
             observations.end(observations.begin(client: 7, "k-1-0", action), .unknown)
         }
         observations.close([:], from: MonotonicTime.now().nanoseconds)
         #expect(observations.failure == nil)
         let calls = try Files.text(path).split(separator: "\n").filter { $0.contains("\"call\"") }
-        #expect(calls.map { $0.contains("\"session\":7") } == [areReadsInOrder, false, true, true, true, true])
+        #expect(calls.map { $0.contains("\"session\":7") } == [false, false, true, true, true, true])
     }
 
     @Test func aHistoryThatCannotBeWrittenIsNotOne() throws {
-        let observations = try Observations(path: "/dev/full", areReadsInOrder: true)
+        let observations = try Observations(path: "/dev/full")
         observations.end(observations.begin(client: 1, "k-1-0", .read), .refused)
         #expect(observations.failure?.description.contains("No space left") == true)
     }

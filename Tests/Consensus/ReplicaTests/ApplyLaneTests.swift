@@ -11,8 +11,7 @@ import Testing
     private final class Stage: Sendable {
         let milliseconds = Atomic<UInt64>(1_000_000)
         let lane = Mutex<(any RunnableLane)?>(nil)
-        /// Where the lane took its stand, one after the other.
-        let standings = Mutex<[ReplicaHost.Standing]>([])
+        let standsBack = Atomic(false)
         let givenBack = Atomic(0)
 
         func run() { _ = lane.withLock { $0 }?.runBatch(atMost: .max) }
@@ -22,7 +21,7 @@ import Testing
         private let stage = Stage()
         private let folder: ReplicaCluster
         private let store: StateStore
-        var standings: [ReplicaHost.Standing] { stage.standings.withLock { $0 } }
+        var standsBack: Bool { stage.standsBack.load(ordering: .relaxed) }
         /// How often memory was given back.
         var givenBack: Int { stage.givenBack.load(ordering: .relaxed) }
         let machine: StrayingMachine
@@ -42,7 +41,7 @@ import Testing
                 run: { lane in
                     stage.lane.withLock { $0 = lane }
                     return {}
-                }, posted: { _ in }, watch: nil, stand: { standing in stage.standings.withLock { $0.append(standing) } },
+                }, posted: { _ in }, watch: nil, standBack: { stage.standsBack.store(true, ordering: .relaxed) },
                 giveMemoryBack: { stage.givenBack.add(1, ordering: .relaxed) })
             let context = LaneDesk().context(machine, host: host, options: options)
             lane = ApplyLane(context, checkpoints: CheckpointLane(context))
@@ -77,19 +76,11 @@ import Testing
         .apply([LogEntry(index: LogIndex(index), term: Term(1), kind: .time, time: LogTime(milliseconds: 1), payload: [UInt8](repeating: 0, count: bytes))])
     }
 
-    /// Where clients wait for their writes applying stands back while imports come, and a second longer; elsewhere always.
-    @Test func applyingStandsBackForImports() throws {
-        #expect(try Course().standings == [.back])
+    @Test func applyingStandsBackUnlessClientsWaitForIt() throws {
+        #expect(try Course().standsBack)
         let course = try Course(isWaitedFor: true)
-        _ = course.after(0, entry(1, bytes: 100))
-        #expect(course.standings.isEmpty)
-        _ = course.after(0, entry(2, bytes: 16 << 10))
-        _ = course.after(900, entry(3, bytes: 20 << 10))
-        _ = course.after(999, entry(4, bytes: 100))
-        #expect(course.standings == [.backForNow])
-        _ = course.after(1, entry(5, bytes: 100))
-        _ = course.after(5_000, entry(6, bytes: 100))
-        #expect(course.standings == [.backForNow, .amongAll])
+        _ = course.after(0, entry(1, bytes: 1 << 20))
+        #expect(!course.standsBack)
     }
 
     /// Ten seconds after the last entry of one that was large; nothing need come for it.

@@ -16,7 +16,7 @@ import Testing
         let machine = StrayingMachine(store), posts = Atomic<Int>(0)
         let host = ReplicaHost(
             now: { MonotonicTime(nanoseconds: 1 << 40) }, wallMilliseconds: { 0 }, draw: { 0 }, run: { _ in {} },
-            posted: { if $0.kind == .checkpoint { posts.add(1, ordering: .relaxed) } }, watch: nil, stand: { _ in },
+            posted: { if $0.kind == .checkpoint { posts.add(1, ordering: .relaxed) } }, watch: nil,
             giveMemoryBack: {})
         var options = ReplicaOptions(node: NodeID(1))
         (options.checkpointBytes, options.lowDiskBytes) = (64 << 20, 1)

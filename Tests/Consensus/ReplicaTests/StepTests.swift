@@ -1,5 +1,6 @@
 import Core
 import Raft
+import Records
 import Store
 import Testing
 
@@ -8,7 +9,8 @@ import Testing
 /// The pace of a long job's steps. A step for an index that does not exist does nothing, and is paced like any other.
 @Suite(.serialized) struct StepTests {
     private let query = NodeID(4)
-    private let step = Command.indexStep(index: 4_000).encoded()
+    private let image = LaneOwned<SnapshotSource?>(nil)
+    private let step = Command.indexStep(index: 4_000)
 
     private func cluster(_ cluster: ReplicaCluster? = nil) throws -> (ReplicaCluster, leader: NodeID) {
         let cluster = try cluster ?? ReplicaCluster()
@@ -24,9 +26,11 @@ import Testing
         return (cluster, leader)
     }
 
-    private func begin(at node: NodeID, of cluster: ReplicaCluster) throws -> Mailbox<ProposalResult> {
+    private func begin(_ other: Command? = nil, at node: NodeID, of cluster: ReplicaCluster) throws -> Mailbox<
+        ProposalResult
+    > {
         let answer = Mailbox<ProposalResult>()
-        try #require(cluster.replicas[node]).propose(step: step) { answer.post($0[0]) }
+        try #require(cluster.replicas[node]).propose(steps: [other ?? step]) { answer.post($0) }
         return answer
     }
 
@@ -38,11 +42,9 @@ import Testing
         if case .applied? = end(answer) { true } else { false }
     }
 
-    /// Slows the query node to one report, and returns the first step that has to wait for its second.
+    /// Keeps the query node from reporting by a long reader, and returns the first step that has to wait for it.
     private func stall(_ cluster: ReplicaCluster, _ leader: NodeID) throws -> Mailbox<ProposalResult> {
-        try #require(cluster.replicas[query]).pauseBetweenSteps(milliseconds: 3_600_000)
-        try #require(isApplied(try begin(at: leader, of: cluster)))
-        try cluster.apply(try cluster.put("after the first report", at: leader), at: query)
+        image.value = try cluster.stores[query]?.exportSnapshot()
         for _ in 0..<StepPace.aheadMax { try #require(isApplied(try begin(at: leader, of: cluster))) }
         let waiting = try begin(at: leader, of: cluster)
         for number in 0..<20 { try cluster.apply(try cluster.put("k\(number)", at: leader), at: query) }
@@ -53,7 +55,7 @@ import Testing
     @Test func aSlowQueryNodeMakesTheBuildWaitWhileWritesGoOn() throws {
         let (cluster, leader) = try cluster()
         let waiting = try stall(cluster, leader)
-        cluster.replicas[query]?.pauseBetweenSteps(milliseconds: 0)
+        image.value = nil
         #expect(isApplied(waiting))
         for _ in 0..<30 { try #require(isApplied(try begin(at: leader, of: cluster))) }
         #expect(end(try begin(at: query, of: cluster)) == .refused(.notLeader))
@@ -110,6 +112,7 @@ import Testing
         let (cluster, leader) = try cluster()
         let waiting = try stall(cluster, leader)
         cluster.stop(query)
+        image.value = nil
         #expect(isApplied(waiting))
         for _ in 0..<10 { try #require(isApplied(try begin(at: leader, of: cluster))) }
         try cluster.start(query, membership: Membership.empty)
@@ -117,16 +120,19 @@ import Testing
         for _ in 0..<10 { try #require(isApplied(try begin(at: leader, of: cluster))) }
     }
 
-    @Test func stepsComeInGroupsOnceEveryMemberTakesThem() throws {
+    @Test func noHintFollowsAnErasureThatItsBuilderMayNotHaveSeen() throws {
         let (cluster, leader) = try cluster()
-        func proposed() throws -> Int? {
-            let answer = Mailbox<Int>()
-            try #require(cluster.replicas[leader]).propose(step: step, stepsMax: 16) { answer.post($0.count) }
-            return answer.take(atMostNanoseconds: 20_000_000_000)?.first
-        }
-        #expect(try proposed() == 1, "no member has reported yet")
-        cluster.replicas[query]?.pauseBetweenSteps(milliseconds: 0, size: .group)
-        try cluster.wait("a group") { try proposed() == 16 }
+        let opening = IndexHint(index: 4_000), key = Array("k".utf8)
+        var hint = opening
+        hint.append(key.span.bytes)
+        func takes(_ hint: IndexHint) throws -> Bool { isApplied(try begin(.indexHint(hint), at: leader, of: cluster)) }
+        #expect(try !takes(hint) && takes(opening))
+        try cluster.apply(try cluster.put("k", at: leader), at: query)
+        #expect(try takes(hint))
+        guard case var .write(erasure) = try cluster.delete("k", at: leader) else { unreachable("no write") }
+        erasure.operations = [.erasure(of: key, in: erasure.operations[0].dataset)]
+        try cluster.apply(.write(erasure), at: query)
+        #expect(try !takes(hint) && takes(opening) && takes(hint))
     }
 
     @Test func aStepThatWaitsIsRefusedWhenItsLeaderStops() throws {
@@ -136,25 +142,11 @@ import Testing
         #expect(end(waiting) == .refused(.notLeader))
     }
 
-    @Test func reportsAreAPauseApartHoweverLateTheTicksCome() {
-        var reports = StepReports()
-        for index in 1...5 { _ = reports.note(applied: LogIndex(UInt64(index))) }
-        func due(at milliseconds: UInt64) -> UInt64? {
-            let now = MonotonicTime(nanoseconds: milliseconds * 1_000_000)
-            return reports.due(at: now, pauseMilliseconds: 40, slackMilliseconds: 10)?.rawValue
-        }
-        let found = [0, 39, 48, 80, 500, 501].map(due)
-        #expect(found == [1, nil, 2, 3, 4, nil])
-        let again = [4, 5].map { reports.note(applied: LogIndex($0)) }
-        #expect(again == [true, false])
-    }
-
     @Test func questionsAndReportsKeepTheirBytes() throws {
         let question = ReplicaMessage.stepQuestion(LogPosition(index: LogIndex(7), term: Term(2)))
-        for (message, kind) in [
-            (question, UInt8(12)), (.stepReport(LogIndex(7)), 13), (.stepReport(LogIndex(7), wanting: .group), 13),
-            (.stepReport(LogIndex(7), wanting: .short), 13),
-        ] {
+        let report = ReplicaMessage.stepReport(LogIndex(7))
+        #expect(try ReplicaMessage(decoding: report.encoded() + [2]) == report, "as release 0.6.0 sends it")
+        for (message, kind) in [(question, UInt8(12)), (report, 13)] {
             #expect(message.encoded().first == kind)
             #expect(try ReplicaMessage(decoding: message.encoded()) == message)
         }

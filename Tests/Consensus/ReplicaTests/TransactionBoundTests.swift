@@ -18,7 +18,7 @@ import Testing
                 run: { [self] started in
                     lane.withLock { $0 = started }
                     return {}
-                }, posted: { _ in }, watch: nil, stand: { _ in }, giveMemoryBack: {})
+                }, posted: { _ in }, watch: nil, giveMemoryBack: {})
         }
 
         func run() { _ = lane.withLock { $0 }?.runBatch(atMost: .max) }

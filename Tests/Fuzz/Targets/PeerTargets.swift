@@ -38,6 +38,7 @@ let peerTargets = [
                 Command.openSession(PrincipalID(3)).encoded(),
                 Command.mark(mark).encoded(), Command.indexStep(index: 7, recordsMax: 9).encoded(),
                 Command.act(StewardCommand(verb: .suspend, document: ["code": "g"], endUser: "u"), actor: PrincipalID(3)).encoded(),
+                [1, 15, 0, 0, 0, 7, 1, 65, 2, 66, 67],
                 [1, 7] + [UInt8](repeating: 1, count: 24) + [2, 0, 0, 0, 3],
                 [1, 1, 0, 1, 97, 0, 2, 1, 2, 0, 1, 98, 0, 1, 99],
                 [1, 3] + [UInt8](repeating: 0, count: 3) + [1] + [UInt8](repeating: 0, count: 24) + [0, 1, 3, 0, 0, 0, 7, 0, 1, 65, 0, 0, 0],
@@ -49,6 +50,7 @@ let peerTargets = [
 private let clockAndSpaceMessages: [ReplicaMessage] = [
     .clockQuestion(askedAt: 1), .clockAnswer(askedAt: 1, wall: 2), .spaceReport(SpaceReport(state: StateSpace())),
     .spaceQuestion(LogIndex(3)), .spaceRefusal(bytes: 4), .stepQuestion(.zero), .stepReport(LogIndex(5)),
+    .vitals(VitalsReport(sentAt: 9, echo: 7, windowBytes: 65_536)),
 ]
 
 private let mark = DisclosureMark(
@@ -76,7 +78,7 @@ private func expectTouched(_ bytes: [UInt8]) throws {
             }
         // What cannot be read ends whoever applies it, and is acknowledged to nobody.
         case .openSession?, nil: break
-        case .mark?, .indexStep?:
+        case .mark?, .indexStep?, .indexHint?:
             if noted.touched.newest(DatasetID(1)) == index { throw FuzzFinding(what: "a mark or a step touches records") }
         case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?, .act?, .gaps?:
             if noted.touched.newest(DatasetID(1)) != index { throw FuzzFinding(what: "what is no write does not touch everything") }

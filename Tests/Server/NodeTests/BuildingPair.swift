@@ -1,29 +1,23 @@
 import Catalogue
 import Core
-import Disclosures
 import Harness
-import NIOCore
-import NIOPosix
-import QueryService
 import Records
 import SegmentLog
 import Store
 import Synchronization
 import TestSupport
-import TestTLS
 import Testing
-import Transport
 
 @testable import Node
 @testable import Replica
 
-/// A storage node and a query node in this process, each with its `IndexBuilder`, which the test starts.
+/// A storage node and a query node in this process, with the leader's `IndexBuilder`, which the test starts.
 final class BuildingPair {
     /// Carries the messages between the two, and notes those of the leader.
     final class Network: Sendable {
         let replicas = Mutex<[NodeID: Replica]>([:])
         let messages = Atomic(0)
-        /// The steps that the leader has applied: it asks the members about each.
+        /// The rounds of steps that the leader has applied: it asks the members about each.
         let steps = Mutex<Set<LogIndex>>([])
     }
 
@@ -46,12 +40,8 @@ final class BuildingPair {
 
     let network = Network()
     let storage: Member, query: Member
-    let leaderBuilder: IndexBuilder, queryBuilder: IndexBuilder
-    /// The query node's only event loop.
-    let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
+    let builder: IndexBuilder
     private let temporary: TemporaryFolder
-    private let disclosures: DisclosureLog
-    private let server: QueryServer
 
     private static let cluster = ClusterID(high: 1, low: 2)
     static let heartbeatMilliseconds = 30
@@ -60,12 +50,7 @@ final class BuildingPair {
         temporary = try TemporaryFolder(prefix: "kho-pair")
         storage = try Self.member(NodeID(1), in: temporary.path, network)
         query = try Self.member(NodeID(2), in: temporary.path, network)
-        disclosures = DisclosureLog(DisclosureLog.Options(folder: temporary.path + "/disclosures", node: "n2"))
-        server = QueryServer(
-            settings: QuerySettings(node: "n2", version: "0", clusterName: "thu", clusterID: Self.cluster),
-            group: group, replica: query.replica, store: query.store, disclosures: disclosures, audit: { _ in })
-        leaderBuilder = IndexBuilder(store: storage.store, replica: storage.replica, query: nil, loops: [])
-        queryBuilder = IndexBuilder(store: query.store, replica: query.replica, query: server, loops: [group.next()])
+        builder = IndexBuilder(store: storage.store, replica: storage.replica)
     }
 
     private static func member(_ node: NodeID, in folder: String, _ network: Network) throws -> Member {
@@ -98,12 +83,9 @@ final class BuildingPair {
             try await pair.fill(records)
             try await body(pair)
         } catch { problem = error }
-        for builder in [pair.leaderBuilder, pair.queryBuilder] { await builder.stop() }
-        await pair.server.stop(withinMilliseconds: 200)
-        pair.disclosures.stop()
+        pair.builder.stop()
         for replica in [pair.query.replica, pair.storage.replica] { replica.stop() }
         pair.network.replicas.withLock { $0 = [:] }
-        try await pair.group.shutdownGracefully()
         pair.temporary.remove()
         if let problem { throw problem }
     }
@@ -158,18 +140,5 @@ final class BuildingPair {
                 try view.nextIndexWork(isLowOnSpace: false) == nil
             }
         }
-    }
-
-    /// What the query node asks for between two steps.
-    var pauseMilliseconds: UInt64 { query.replica.context.stepPauseMilliseconds.load(ordering: .relaxed) }
-
-    /// Opens the query node's port, and connects as the dataset's owner.
-    func connect() async throws -> RawClient {
-        let certificates = try TestCertificates()
-        try certificates.issue("n2", "URI:kho://thu/node/-/n2", "IP:127.0.0.1")
-        try certificates.issue("sys", "URI:kho://thu/consumer/ops/sys")
-        let identity = RenewableIdentity(try certificates.identity("n2"))
-        let port = try await server.start(host: "127.0.0.1", port: 0, identity: identity)
-        return try await RawClient(port: port, identity: try certificates.identity("sys"))
     }
 }

@@ -38,7 +38,7 @@ import Testing
             replica = try Replica(
                 options: options, machine: store, log: log, recovered: recovered, transport: NoPeers(),
                 failed: { Issue.record("\($0)") })
-            builder = IndexBuilder(store: store, replica: replica, query: nil, loops: [])
+            builder = IndexBuilder(store: store, replica: replica)
         }
 
         func wait(_ what: String, _ condition: () async throws -> Bool) async throws {
@@ -98,7 +98,7 @@ import Testing
         }
     }
 
-    /// The cancelled builder of the life before holds the state's lock until its task has run once more.
+    /// The stopped builder of the life before holds the state's lock until its thread has run once more.
     private func open(_ folder: String, isLowOnSpace: Bool) async throws -> Life {
         let end = MonotonicTime.now().adding(milliseconds: 60_000)
         while MonotonicTime.now() < end {
@@ -114,7 +114,7 @@ import Testing
         life.builder.start()
         var problem: (any Error)?
         do { try await body(life) } catch { problem = error }
-        await life.builder.stop()
+        life.builder.stop()
         life.replica.stop()
         if let problem { throw problem }
     }
@@ -123,7 +123,7 @@ import Testing
         let temporary = try TemporaryFolder(prefix: "kho-builder")
         defer { temporary.remove() }
         try await live(temporary.path) { life in
-            await life.builder.stop()
+            life.builder.stop()
             try await life.fill()
             try await life.change(.dataset, ["code": "d", "removed": ["a"]])
             try await life.wait("the sweep to begin") {
@@ -161,8 +161,8 @@ import Testing
         try await live(temporary.path) { life in
             let before = life.store.applied.position.index.rawValue
             try await life.wait("the second index") { try life.indexes() == ["b ready 3000"] }
-            // One round of steps, and the new leader's entry and the log's time.
-            #expect(life.store.applied.position.index.rawValue - before < 16)
+            // Seven hints, one round of steps, and the new leader's entry and the log's time.
+            #expect(life.store.applied.position.index.rawValue - before < 23)
         }
     }
 }

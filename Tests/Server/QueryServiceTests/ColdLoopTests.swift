@@ -18,6 +18,7 @@ import Wire
 
         func set(_ settings: inout QuerySettings) {
             let began: MonotonicTime = .now()
+            settings.sharedMilliseconds = 0
             settings.diskReads = { [self] in
                 reads.add(isCold.load(ordering: .relaxed) ? 1_000 : 0, ordering: .relaxed).newValue
             }
@@ -48,6 +49,21 @@ import Wire
         disk.isCold.store(true, ordering: .relaxed)
         #expect(try await ask() == warm, what)
         #expect(await pauses(world) > before, what)
+    }
+
+    @Test func besideShortRequestsAScanPausesOnAWarmLoopToo() async throws {
+        let disk = SlowDisk()
+        let world = try await World.logged(houses: 900) {
+            disk.set(&$0)
+            $0.sharedMilliseconds = 600_000
+            $0.stepMilliseconds = -1
+        }
+        // Its BIND is a short request.
+        let near = try await Asker(world, as: "near")
+        disk.tick.store(1, ordering: .relaxed)
+        #expect(try await near.page(limit: 200).numbers == (0..<200).map { 3 * $0 })
+        #expect(await pauses(world) > 0)
+        await world.stop()
     }
 
     /// Every answer is late here, so it ends with its first whole step.

@@ -8,66 +8,8 @@ import TestTLS
 import Testing
 import Wire
 
-/// Large writes stand back where readers would wait for them.
+/// Large writes wait while those in flight fill the window.
 @Suite struct LargeWriteTests {
-    // MARK: The pace
-
-    @Test func lagBesideReadersThrottlesUpToABound() {
-        var pace = WritePace()
-        pace.sample(lag: WritePace.lagMax, hasReaders: true)
-        pace.sample(lag: 1 << 40, hasReaders: false)
-        #expect(pace.gap(after: Limits.frameBytes, waiting: 1) == 0)
-        pace.sample(lag: WritePace.lagMax + 1, hasReaders: true)
-        #expect(pace.throttle == 0.25)
-        for _ in 0..<1_000 { pace.sample(lag: 1 << 40, hasReaders: true) }
-        #expect(pace.gap(after: WritePace.bytesPerSecondMin / 10, waiting: 1) / 1_000_000 == 99)
-    }
-
-    @Test(arguments: [(true, 277), (false, 11)]) func theThrottleHalves(hasReaders: Bool, samples: Int) {
-        var pace = WritePace(throttle: 1)
-        for _ in 1..<samples { pace.sample(lag: 0, hasReaders: hasReaders) }
-        #expect(pace.throttle > 0.5)
-        pace.sample(lag: 0, hasReaders: hasReaders)
-        #expect(pace.throttle <= 0.5)
-    }
-
-    @Test(arguments: [(1_600, 0.0625), (400, 0.25), (200, 0.5), (50, 1)])
-    func itFollowsTheShareOfLateSamples(oneIn count: Int, throttle: Double) {
-        var pace = WritePace(), sum = 0.0
-        for sample in 1...20 * count {
-            pace.sample(lag: sample.isMultiple(of: count) ? 1 << 30 : 0, hasReaders: true)
-            if sample > 10 * count { sum += pace.throttle }
-        }
-        #expect(abs(sum / Double(10 * count) - throttle) <= throttle / 10)
-    }
-
-    @Test func nobodyWaitsLongHoweverManyWait() {
-        let pace = WritePace(throttle: 1)
-        for bytes in [Limits.lightRequestBytes, Limits.frameBytes] {
-            for waiting in [0, 1, 100, 1_000, 100_000] { #expect(pace.gap(after: bytes, waiting: waiting) * UInt64(waiting) <= WritePace.waitMax) }
-        }
-    }
-
-    /// Whether a gap is shorter than the timer's interval or longer.
-    @Test(arguments: [4 << 10, 7 << 10, 100 << 10]) func theRateIsTheSameForEverySize(bytes: Int) {
-        var writes = LargeWrites(pace: WritePace(throttle: 1)), begun = 0
-        // Ten seconds.
-        for tick in UInt64(1_001)...3_000 {
-            while writes.admit(bytes: bytes, at: MonotonicTime(nanoseconds: tick * WritePace.interval)) { begun += bytes }
-        }
-        #expect(abs(begun - 10 * WritePace.bytesPerSecondMin) <= bytes)
-    }
-
-    @Test func aCheckpointThatIsBehindLetsOneWriteASecondBegin() {
-        var writes = LargeWrites(pace: WritePace())
-        let begun = (UInt64(1_001)...2_900).count { tick in
-            writes.admit(bytes: 1 << 20, at: MonotonicTime(nanoseconds: tick * WritePace.interval), isCheckpointBehind: true)
-        }
-        #expect(begun == 10)
-    }
-
-    // MARK: The loop
-
     private func large(_ number: Int, _ houses: DatasetID) -> WriteOperation {
         let name = String(repeating: "n", count: 4 * Limits.lightRequestBytes) + "\(number)"
         return WriteOperation(kind: .put, dataset: houses, key: World.key(number), fields: [.init(FieldID(1), .string(name)), .init(FieldID(2), .string("219"))])
@@ -100,7 +42,7 @@ import Wire
     /// A world that begins the first large write and holds the others until the clock goes on.
     private func throttled(by clock: TestClock = TestClock()) async throws -> World {
         try await World {
-            $0.writePace = WritePace(throttle: 1)
+            $0.bulkWindowBytes = 0
             clock.set(&$0)
         }
     }
@@ -136,6 +78,29 @@ import Wire
         let load = await world.server.load()
         #expect(load.heldBytes == 0 && load.requestsKeptBack == 0)
         reader.close()
+        client.close()
+        await world.stop()
+    }
+
+    /// The clock stands still, so only answers let the others begin.
+    @Test func eachAnswerMakesRoomInTheWindow() async throws {
+        let clock = TestClock()
+        let world = try await World {
+            $0.bulkWindowBytes = 12 * Limits.lightRequestBytes
+            clock.set(&$0)
+        }
+        let houses = try world.dataset("houses")
+        let client = try await RawClient(world, as: "own")
+        let preamble = RequestPreamble(handle: try await client.greet())
+        world.partners.hold(true)
+        defer { world.partners.hold(false) }
+        for number in 0..<20 {
+            try client.send(Write(large(number, houses), preamble: preamble, session: .none, sequence: 0), UInt32(11 + number))
+        }
+        while await world.server.load().requestsUnderWay < 20 { try await Task.sleep(for: .milliseconds(1)) }
+        #expect(await world.server.load().requestsKeptBack == 17)
+        world.partners.hold(false)
+        for number in 0..<20 { #expect(try await client.answer(UInt32(11 + number)).opcode == Opcode.written.rawValue) }
         client.close()
         await world.stop()
     }

@@ -102,7 +102,8 @@ import Wire
         }
         let owner = try await Asker(world, as: "own")
         func unchanged() async throws -> UInt16 {
-            _ = try await owner.get("a barrier")
+            // A barrier.
+            let _: Description = try await owner.answer(to: try owner.send(Describe(preamble: owner.preamble)))
             return try await write(put("a", "u1"), put("b", "u2"), by: owner).unchanged
         }
         _ = try await write(put("u1", "one", in: "units"), put("u2", "two", in: "units"), by: owner)

@@ -81,6 +81,16 @@ final class World: Sendable {
         return world
     }
 
+    /// A further server, on a partner. The caller stops it.
+    func server(on node: NodeID) async throws -> (server: QueryServer, port: Int) {
+        let server = QueryServer(
+            settings: QuerySettings(node: "n\(node)", version: "0", clusterName: Self.cluster, clusterID: store.cluster),
+            group: group, replica: try #require(partners.replica(node)), store: try #require(partners.store(node)),
+            disclosures: disclosures, audit: { _ in })
+        let identity = RenewableIdentity(try Certificates.shared.get().identity("node"))
+        return (server, try await server.start(host: "127.0.0.1", port: 0, identity: identity))
+    }
+
     func stop() async {
         await server.stop(withinMilliseconds: 200)
         disclosures.stop()

@@ -154,7 +154,11 @@ extension World {
     func askBarrier(_ number: Int, _ step: UInt64, _ node: SimulatedNode, _ floor: LogIndex) {
         // A leader may have acknowledged whatever it has committed.
         let floor = max(floor, record.committedIndex)
-        node.replica?.readBarrier(by: settings.readsDirectly ? number : nil) { [unowned self, unowned node] barrier in readAnswered(number, step, node, barrier, floor) }
+        let lane = settings.readsDirectly ? number : nil
+        guard node.isVoterAtFirst || step % 4 == 0 else {
+            return SkippingRead(world: self, node: node, client: number, step: step, floor: floor).ask(by: lane)
+        }
+        node.replica?.readBarrier(by: lane) { [unowned self, unowned node] barrier in readAnswered(number, step, node, barrier, floor) }
     }
 
     func readAnswered(_ number: Int, _ step: UInt64, _ node: SimulatedNode, _ barrier: ReadBarrier, _ floor: LogIndex) {

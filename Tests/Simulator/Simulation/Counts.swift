@@ -23,6 +23,8 @@ extension World {
         package var delivered = 0, lost = 0, doubled = 0, overflows = 0, strayMessages = 0
         /// Reads that were answered by a lease, and those that a lease did not permit when it was looked at.
         package var leaseReads = 0, untouchedReads = 0, leaseRefusals = 0
+        /// Reads by a confirmed index that did not wait for it.
+        package var skippingReads: Int = 0
         /// Looks at a real store by the partner, and records that it was shown in whole and in part.
         package var looks = 0, shown = 0, withheld = 0
         /// Of consumers: copies that were whole, changed records and keys alone that were told, and positions that ended although the rights were the same again.
@@ -69,7 +71,7 @@ extension World {
             ("digests", \.digests), ("strays", \.strays), ("putBacks", \.putBacks), ("twins", \.twins), ("refusals", \.refusals), ("twinRefusals", \.twinRefusals),
             ("comers", \.comers), ("removals", \.removals), ("timeSteps", \.timeSteps), ("endedSessions", \.endedSessions), ("delivered", \.delivered),
             ("lost", \.lost), ("doubled", \.doubled), ("overflows", \.overflows), ("strayMessages", \.strayMessages), ("leaseReads", \.leaseReads),
-            ("untouchedReads", \.untouchedReads), ("leaseRefusals", \.leaseRefusals), ("looks", \.looks), ("shown", \.shown), ("withheld", \.withheld),
+            ("skippingReads", \.skippingReads), ("untouchedReads", \.untouchedReads), ("leaseRefusals", \.leaseRefusals), ("looks", \.looks), ("shown", \.shown), ("withheld", \.withheld),
             ("drains", \.drains), ("truncations", \.truncations), ("jointChanges", \.jointChanges), ("removedLeaders", \.removedLeaders), ("fences", \.fences),
             ("wholeCopies", \.wholeCopies), ("changedRecords", \.changedRecords), ("removedKeys", \.removedKeys), ("gaps", \.gaps),
             ("lostPositions", \.lostPositions),

@@ -83,6 +83,9 @@ struct ModelState {
         case let .indexStep(number, recordsMax):
             if bulk.step(number, records: recordsMax.map(Int.init) ?? Limits.indexStepRecords) { applied.policyIndex = entry.index }
             return .written(entry.index)
+        case let .indexHint(hint):
+            bulk.follow(hint)
+            return .written(entry.index)
         case .gaps: return .written(entry.index)
         case let .catalogueChanges(changes, _):
             for change in changes { _ = self.change(change, entry) }

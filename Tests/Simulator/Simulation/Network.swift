@@ -209,6 +209,7 @@ extension World {
             let names = ["", "", "forward", "forwardAccepted", "forwardRefused", "snapshotBegin", "snapshotChunk", "snapshotEnd", "snapshotAck", "snapshotDone", "snapshotWanted", "stateDigest",
                 "stepQuestion", "stepReport", "forwardGroup", "groupPlaced"]
             let kind = Int(bytes.first ?? 0)
+            if kind == 27 { return "vitals" }
             if kind == 20 || kind == 21 { return kind == 20 ? "clockQuestion" : "clockAnswer" }
             return "\(kind < names.count ? names[kind] : "?") of \(bytes.count) bytes"
         }

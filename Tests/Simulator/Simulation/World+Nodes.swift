@@ -36,7 +36,7 @@ extension World {
         options.repairMilliseconds = settings.electionNanoseconds / 1_000_000
         if !settings.hasLastingFault { options.proposalMilliseconds = settings.electionNanoseconds * 4 / 1_000_000 }
         options.firstMembership = node.isFounder ? firstMembership : .empty
-        options.wantsLease = settings.usesLeases && !node.isVoterAtFirst
+        options.wantsLease = !node.isVoterAtFirst
         options.isArchived = settings.hasArchive && node.place < SimulatedArchive.nodeCount
         if rewrites != nil { options.snapshotBytesPerSecond = SimulatedRewrites.bytesPerSecond }
         if settings.jumpsOverOutages { options.jumpLimit = { _ in LogTime(milliseconds: .max) } }

@@ -38,15 +38,21 @@ import Testing
         return columns(values, leading)
     }
 
-    /// The keys up to the cursor.
-    private static func passed(_ model: Model, _ status: IndexStatus) -> [String] {
-        model.keys.filter { status.isBuilt || !status.cursor.lexicographicallyPrecedes($0.utf8) }
+    /// For each hinted index, the keys that were hinted or got other values in its columns since.
+    private typealias Ahead = [UInt32: Set<String>]
+
+    /// The keys up to the cursor, and those ahead of it.
+    private static func passed(_ model: Model, _ status: IndexStatus, _ ahead: Set<String>?) -> [String] {
+        model.keys.filter {
+            status.isBuilt || !status.cursor.lexicographicallyPrecedes($0.utf8) || ahead?.contains($0) == true
+        }
     }
 
-    private static func expectExact(_ world: Fixture, _ model: Model, seed: UInt64) throws {
+    private static func expectExact(_ world: Fixture, _ model: Model, _ ahead: Ahead, seed: UInt64) throws {
         for (place, index) in try world.indexes.enumerated() {
             let (status, prefix) = (try world.status(place), IndexKey.prefix(of: index.id))
-            let keys = passed(model, status), short = keys.filter { $0.utf8.count <= Limits.indexedKeyBytes }
+            let keys = passed(model, status, ahead[index.id]),
+                short = keys.filter { $0.utf8.count <= Limits.indexedKeyBytes }
             let wanted = short.map { prefix + columns(model[$0] ?? [], index.columns) + $0.utf8 }
             var stored: [[UInt8]] = []
             try world.store.withReadView { view throws(StoreError) in
@@ -63,10 +69,12 @@ import Testing
     }
 
     /// Whether a record gets unique values that another has which is indexed, or gets them too.
-    private static func collides(_ world: Fixture, _ old: Model, _ new: Model) throws -> Bool {
+    private static func collides(_ world: Fixture, _ old: Model, _ new: Model, _ ahead: Ahead) throws -> Bool {
         try world.indexes.enumerated().contains { place, index in
             let arriving = new.keys.filter { unique(new[$0], index) != unique(old[$0], index) }
-            let known = passed(new, try world.status(place)).filter { $0.utf8.count <= Limits.indexedKeyBytes }
+            let known = passed(new, try world.status(place), ahead[index.id]).filter {
+                $0.utf8.count <= Limits.indexedKeyBytes
+            }
             return arriving.contains { key in
                 guard let values = unique(new[key], index) else { return false }
                 return (known + arriving).contains { $0 != key && unique(new[$0], index) == values }
@@ -74,7 +82,9 @@ import Testing
         }
     }
 
-    private static func write(_ world: Fixture, _ model: inout Model, _ random: inout SeededRandom) throws -> Bool {
+    private static func write(
+        _ world: Fixture, _ model: inout Model, _ ahead: inout Ahead, _ random: inout SeededRandom
+    ) throws -> Bool {
         let keys = (0..<14).map { "k\($0)" } + ["k3" + long + long]
         var (new, operations, addsLongKey) = (model, [WriteOperation](), false)
         for key in keys.shuffled(using: &random).prefix(Int.random(in: 1...3, using: &random)) {
@@ -94,17 +104,24 @@ import Testing
             }
         }
         let isInvalid = try addsLongKey && !world.indexes.isEmpty
-        let wanted: Rejection.Reason? = isInvalid ? .invalid : try collides(world, model, new) ? .duplicate : nil
+        let wanted: Rejection.Reason? = isInvalid ? .invalid : try collides(world, model, new, ahead) ? .duplicate : nil
         guard case let .rejected(rejection)? = try world.write(operations) else {
+            for index in try world.indexes {
+                let moved = new.filter { columns($1, index.columns) != model[$0].map { columns($0, index.columns) } }
+                ahead[index.id]?.formUnion(moved.keys.filter { $0.utf8.count <= Limits.indexedKeyBytes })
+            }
             model = new
             return wanted == nil
         }
         return rejection.reason == wanted
     }
 
-    @Test(arguments: seeds) func atEveryLogIndexAnIndexHoldsExactlyTheRecordsUpToItsCursor(seed: UInt64) throws {
+    @Test(arguments: seeds, [false, true])
+    func atEveryLogIndexAnIndexHoldsExactlyTheRecordsThatItsBuildHasReached(seed: UInt64, hasHints: Bool) throws {
         var (random, model) = (SeededRandom(seed: seed), Model())
+        var ahead = Ahead()
         let world = try Fixture.withFirms()
+        if hasHints { try world.apply(.level(.six, actor: Fixture.admin)) }
         try world.editFields {
             $0.append(["name": "file", "kind": "bytes", "sensitivity": "public", "maxBytes": 300_000])
         }
@@ -113,12 +130,18 @@ import Testing
         for turn in 1...200 {
             switch random.next() % 12 {
             case 0 where turn > 20: try world.declare(Self.lists.filter { _ in Bool.random(using: &random) })
+            case 1...2 where hasHints:
+                var hint = IndexHint(index: try world.indexes.randomElement(using: &random)?.id ?? 0)
+                let keys = (0..<random.next() % 4).map { _ in "k\(random.next() % 15)" }
+                for key in keys.map({ Array($0.utf8) }) { hint.append(key.span.bytes) }
+                ahead[hint.index, default: []].formUnion(keys)
+                try world.apply(.indexHint(hint))
             case 1...3:
                 let index = try Bool.random(using: &random) ? world.nextWork() : world.indexes.last?.id
                 try world.apply(.indexStep(index: index ?? 0))
-            default: try #require(try Self.write(world, &model, &random), "seed \(seed), turn \(turn)")
+            default: try #require(try Self.write(world, &model, &ahead, &random), "seed \(seed), turn \(turn)")
             }
-            try Self.expectExact(world, model, seed: seed)
+            try Self.expectExact(world, model, ahead, seed: seed)
             guard turn % 20 == 0 else { continue }
             // However entries are batched, the state is the same.
             _ = try other.store.apply(Array(world.log[replayed...]))

@@ -84,13 +84,13 @@ import Testing
     }
 
     @Test func stepsThatNoLeaderHoldsBackEndAnImage() throws {
-        let world = try Fixture.withFirms(3_000)
+        let world = try Fixture.withFirms(4_000)
         let others: [String] = ["district", "owner", "capital"]
         try world.declare(others.flatMap { [Fixture.index("name", $0), Fixture.index($0, "name")] })
         let image: SnapshotSource = try world.store.exportSnapshot()
-        for _ in 0..<8 { try world.apply(.indexStep(index: try #require(try world.nextWork()))) }
+        for _ in 0..<16 { try world.apply(.indexStep(index: try #require(try world.nextWork()))) }
         #expect(image.obstacle == nil)
-        #expect(try world.finishSteps() > 8)
+        #expect(try world.finishSteps() > 16)
         #expect(image.obstacle != nil)
         #expect(try world.store.exportSnapshot().obstacle == nil)
     }

@@ -57,7 +57,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - A step of an index's build can be short (`knowsShortSteps`).
     package static let five = Level(rawValue: 5)
 
-    /// From release 0.7.0 on: members tell each other how slow they are (`reportsVitals`).
+    /// From release 0.7.0 on:
+    /// - Members tell each other how slow they are (`reportsVitals`).
+    /// - A build can insert entries in the order of its index (`knowsIndexHints`).
     package static let six = Level(rawValue: 6)
 
     /// The newest level that this build knows.
@@ -71,6 +73,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether a build that knows this level reports its delays. It does so whatever the cluster's level is.
     package var reportsVitals: Bool { self >= .six }
+
+    /// Whether an entry can name records that a build is to index ahead of its cursor.
+    package var knowsIndexHints: Bool { self >= .six }
 
     /// Whether a step of an index's build can name how many records it covers.
     package var knowsShortSteps: Bool { self >= .five }

@@ -3,4 +3,6 @@ extension Limits {
     package static let stalledNodeMilliseconds: Int64 = 1_500
     /// A disk hangs if a sync of a log has lasted so long.
     package static let hungSyncMilliseconds: Int64 = 3_000
+    /// Bytes of an export or a backup between two syncs. A log on the same disk waits for all that one sync writes.
+    package static let unsyncedOutputBytes: Int = 1 << 20
 }

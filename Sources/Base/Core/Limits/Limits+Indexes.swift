@@ -10,10 +10,10 @@ extension Limits {
     package static let indexedKeyBytes = 160
     /// Records, and their bytes, that one step of a build indexes.
     package static let indexStepRecords = 512, indexStepBytes = 1 << 20
-    /// Steps of a build that are applied together while no client waits. They take about 0.1 s.
-    package static let indexGroupSteps: Int = 128
-    /// The single steps that such a group counts as, where steps in flight are bounded.
-    package static let indexGroupWeight: Int = 4
+    /// Steps that the leader proposes together. Two such rounds are in flight at most.
+    package static let indexRoundSteps: Int = 8
+    /// Bytes of entries that the leader sorts at a time for a build.
+    package static let indexRunBytes: Int = 96 << 20
     /// Ranges of an index that one request reads.
     package static let indexRanges = 1_024
     /// Groups in one answer to COUNT.

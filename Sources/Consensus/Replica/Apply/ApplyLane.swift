@@ -29,8 +29,6 @@ final class ApplyLane: LaneWork {
     /// Operations of entries that are applied at once, though nobody waits for them: enough for pages and sessions that several of them change, and so few that others hardly wait for a
     /// processor meanwhile and the entries are still in its caches (Sources/Consensus/Replica/README.md).
     private static let portionOperations = 512
-    /// What a step of a build counts in a portion, so that a whole group is one and is sorted together.
-    private static let stepOperations: Int = portionOperations / Limits.indexGroupSteps
 
     /// Bytes of entries from which a transaction counts as an import's.
     private static let importBytes: Int = 1 << 20
@@ -49,7 +47,7 @@ final class ApplyLane: LaneWork {
     private let backlog = LaneOwned(ApplyBacklog())
     private var isStalled: Bool { backlog.value.retryAt != nil }
     private let space: LaneOwned<SpaceKeeper>
-    private let imports = LaneOwned(ImportLoad())
+    private let imports = LaneOwned(ImportMemory())
     /// When somebody wanted to see what is committed last, in nanoseconds.
     private let lookedFor = Atomic<UInt64>(0)
 
@@ -105,13 +103,13 @@ final class ApplyLane: LaneWork {
     // MARK: The work
 
     func begin() -> LanePause {
-        if !options.isWaitedFor { host.stand(.back) }
+        if !options.isWaitedFor { host.standBack() }
         space.value.measureIfDue()
         return pause
     }
 
     func take(_ items: [Item]) -> LanePause {
-        imports.value.endIfOver(context)
+        imports.value.endIfOver(host)
         do throws(StoreError) { try carryOut(items) } catch {
             end()
             context.fail(.store(error))
@@ -135,7 +133,13 @@ final class ApplyLane: LaneWork {
 
     private var pause: LanePause {
         let expiry = MonotonicTime(nanoseconds: host.now().nanoseconds + Self.expiryNanoseconds)
-        return .until(unseen.value.isEmpty ? backlog.value.retryAt ?? expiry : min(expiry, unseen.value.due))
+        return .until(unseen.value.isEmpty ? backlog.value.retryAt ?? expiry : min(expiry, deadline))
+    }
+
+    /// When the open transaction ends. Each entry of an index copies a page of its own, unless many share one.
+    private var deadline: MonotonicTime {
+        let gathers = unseen.value.indexEntries >= Self.portionOperations && due > host.now()
+        return gathers ? context.bulk.postpone(unseen.value.due) : unseen.value.due
     }
 
     /// Nobody will do it.
@@ -158,7 +162,7 @@ final class ApplyLane: LaneWork {
                 case .expect where isStalled: refuse(item)
                 case let .whenApplied(index, _) where isStalled && index > appliedIndex: refuse(item)
                 case let .apply(entries):
-                    imports.value.note(entries, context)
+                    imports.value.note(entries, host)
                     if !isDamaged.value { backlog.value.append(entries) }
                     try writing { () throws(StoreError) in try hold(entries) }
                 case let .expect(placements, deadline, completion): waiters.value.expect(placements, deadline, completion)
@@ -181,7 +185,7 @@ final class ApplyLane: LaneWork {
         }
         // Who is answered at once does not wait for those who are not.
         waiters.value.passed(appliedIndex)
-        if waiters.value.expectIndexes || host.now() >= unseen.value.due { try writing(commit) } else if waiters.value.expectOutcomes { try writing(apply) }
+        if waiters.value.expectIndexes || host.now() >= deadline { try writing(commit) } else if waiters.value.expectOutcomes { try writing(apply) }
         if let retryAt = backlog.value.retryAt, host.now() >= retryAt { try catchUp() }
         waiters.value.passed(appliedIndex)
     }
@@ -270,7 +274,7 @@ final class ApplyLane: LaneWork {
             }
             guard !isDamaged.value else { return }
             unseen.value.due = unseen.value.isEmpty ? due : min(unseen.value.due, due)
-            unseen.value.unappliedOperations += entry.isIndexStep ? Self.stepOperations : load.operations - unseen.value.load.operations
+            unseen.value.unappliedOperations += load.operations - unseen.value.load.operations
             unseen.value.load = load
             unseen.value.unapplied.append(entry)
             (unseen.value.last, unseen.value.time) = (entry.index, entry.time)

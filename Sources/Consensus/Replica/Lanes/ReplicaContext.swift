@@ -12,10 +12,7 @@ final class ReplicaContext: Sendable {
     let finalStatus: FinalStatus = FinalStatus()
     /// The loop's mailbox.
     let inbox: Lane<ReplicaEvent>
-    /// The pause between two reports of applied steps (`Replica.pauseBetweenSteps`).
-    let stepPauseMilliseconds = Atomic<UInt64>(0)
-    /// The steps that a node with clients wants (`Replica.pauseBetweenSteps`).
-    let stepSize: Mutex<StepSize> = Mutex(.whole)
+    let bulk: BulkBudget = BulkBudget()
     /// Nil on a storage node.
     let clientService: Mutex<ClientService?> = Mutex(nil)
     /// Whether a read has looked for a lease since the last tick.

@@ -1,7 +1,6 @@
 import CKhoPlatform
 import Core
 import Raft
-import Synchronization
 import Threads
 
 /// What a replica needs of the world beside disk and network: clocks, chance, and somebody who runs its lanes. With the system's it is a
@@ -19,25 +18,16 @@ package struct ReplicaHost: Sendable {
     let posted: (@Sendable (any RunnableLane) -> Void)?
     /// Sees the core after each of its steps.
     let watch: (@Sendable (borrowing RaftCore) -> Void)?
-    /// Where a lane is to stand; called by the lane itself.
-    let stand: @Sendable (Standing) -> Void
+    /// Lowers the priority of the lane that calls it.
+    let standBack: @Sendable () -> Void
     /// Much memory was needed and is not any more: the system may have it.
     let giveMemoryBack: @Sendable () -> Void
-
-    /// How a lane stands among all who want a processor, where they are short.
-    package enum Standing: Sendable {
-        case amongAll
-        /// Behind the others, for good.
-        case back
-        /// Behind the others, if it can come forward again; the system may not allow that.
-        case backForNow
-    }
 
     /// For a host that runs lanes in steps.
     package init(
         now: @escaping @Sendable () -> MonotonicTime, wallMilliseconds: @escaping @Sendable () -> Int64, draw: @escaping @Sendable () -> UInt64,
         run: @escaping @Sendable (any RunnableLane) -> @Sendable () -> Void, posted: (@Sendable (any RunnableLane) -> Void)?,
-        watch: (@Sendable (borrowing RaftCore) -> Void)?, stand: @escaping @Sendable (Standing) -> Void = { _ in },
+        watch: (@Sendable (borrowing RaftCore) -> Void)?, standBack: @escaping @Sendable () -> Void = {},
         giveMemoryBack: @escaping @Sendable () -> Void = {}
     ) {
         self.now = now
@@ -46,7 +36,7 @@ package struct ReplicaHost: Sendable {
         self.run = run
         self.posted = posted
         self.watch = watch
-        self.stand = stand
+        self.standBack = standBack
         self.giveMemoryBack = giveMemoryBack
     }
 
@@ -60,26 +50,16 @@ package struct ReplicaHost: Sendable {
             }
             return { thread.join() }
         }, posted: nil, watch: nil,
-        stand: { standing in
-            guard standing != .backForNow || mayComeForward else { return }
-            _ = kho_stand_back(standing == .amongAll ? 0 : backSteps)
-        }, giveMemoryBack: { kho_give_memory_back() })
+        standBack: { _ = kho_stand_back(backSteps) }, giveMemoryBack: { kho_give_memory_back() })
 
     /// Steps of niceness of who stands back.
     private static let backSteps: Int32 = 5
-
-    /// Tried by a thread that is there for nothing else, since one that may not come forward stays where it is.
-    private static let mayComeForward: Bool = {
-        let may = Atomic(false)
-        NamedThread("kho-try") { may.store(kho_stand_back(1) == 0 && kho_stand_back(0) == 0, ordering: .relaxed) }.join()
-        return may.load(ordering: .relaxed)
-    }()
 
     /// The same, but that the replica's loop, which never blocks, is run by `runner`.
     package func withLoop(on runner: some LaneRunner) -> ReplicaHost {
         ReplicaHost(
             now: now, wallMilliseconds: wallMilliseconds, draw: draw,
             run: { [run] lane in lane.kind == .loop ? runner.run(lane) : run(lane) },
-            posted: { [posted] lane in if lane.kind == .loop { runner.posted(lane) } else { posted?(lane) } }, watch: watch, stand: stand, giveMemoryBack: giveMemoryBack)
+            posted: { [posted] lane in if lane.kind == .loop { runner.posted(lane) } else { posted?(lane) } }, watch: watch, standBack: standBack, giveMemoryBack: giveMemoryBack)
     }
 }

@@ -13,7 +13,7 @@ enum ReplicaEvent: Sendable {
     case transferLeadership(NodeID?, @Sendable (TransferResult) -> Void)
     case drain(Bool)
     /// A read barrier, and when it was asked for.
-    case read(MonotonicTime, @Sendable (ReadBarrier) -> Void)
+    case read(MonotonicTime, @Sendable (ReadIndex) -> Void)
     case inspect(@Sendable (ReplicaStatus) -> Void)
     case committed(CommittedRequest, @Sendable (CommittedItems?) -> Void)
     case beginRewrite(@Sendable (RewriteOutcome) -> Void)
@@ -30,7 +30,7 @@ enum ReplicaEvent: Sendable {
     /// Readers see the log through this index.
     case applied(LogIndex)
     /// A step of a long job is applied here: one that this node has proposed, or one that the leader has asked about.
-    case stepApplied(LogPosition, steps: Int)
+    case stepApplied(LogPosition)
     case stepReached(LogIndex)
     indirect case spaceMeasured(StateSpace, CostModel)
     /// What the state is at a mark of the log's time.
@@ -66,7 +66,7 @@ enum ReplicaEvent: Sendable {
         switch self {
         case let .propose(payloads, completion): completion(payloads.map { _ in .refused(.notLeader) })
         case let .proposeMembership(_, completion): completion(.refused(.notLeader))
-        case let .proposeStep(step): step.completion([.refused(.notLeader)])
+        case let .proposeStep(step): step.completion(.refused(.notLeader))
         case let .transferLeadership(_, completion): completion(.refused(.notLeader))
         case let .read(_, completion): completion(.noQuorum)
         case let .inspect(completion): context.finalStatus.ask(completion)

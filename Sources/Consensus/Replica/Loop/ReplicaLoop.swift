@@ -46,6 +46,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     var reads: [ReadID: Round] = [:]
     /// The reads that arrived with the current events.
     var arriving: Round?
+    /// When `keepFresh` last asked.
     var lastRound = MonotonicTime(nanoseconds: 0)
 
     // Snapshots.
@@ -140,11 +141,11 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         installing?(false)
         rewrite?.answer(.failure(.stopped))
         for event in putOff { event.refuse(context) }
-        steps.next?.completion([.refused(.notLeader)])
+        steps.next?.completion(.refused(.notLeader))
         giveUpForwarded { _ in true }
         for id in reads.keys.sorted() { fail(id) }
         for id in askers.keys.sorted() { refuse(id, .notLeader) }
-        for read in barriers.close() { read.completion(.noQuorum) }
+        for completion in barriers.close() { completion(.noQuorum) }
         context.finalStatus.set(status)
         forget()
     }
@@ -176,7 +177,10 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
 
     private func checkVitals() {
         let isCurrent = !options.isWaitedFor || barriers.stalenessMilliseconds ?? .max < Limits.stalledNodeMilliseconds
-        for event in vitals.tick(core.status, core.membership, isFit: !avoidsLeading && isCurrent) { step(event) }
+        let events = vitals.tick(
+            core.status, core.membership, isFit: !avoidsLeading && isCurrent,
+            isCheckpointBehind: applyLane.isCheckpointBehind)
+        for event in events { step(event) }
         let leads = core.status.role == .leader
         let isImpaired = vitals.impairment != nil && !leads
         if exchange(&isImpairedFollower, with: isImpaired) != isImpaired { step(.drain(avoidsLeading)) }
@@ -209,7 +213,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .propose(payloads, completion): propose(payloads, completion)
         case let .proposeMembership(membership, completion): propose(membership, completion)
         case let .proposeStep(step): propose(step)
-        case let .stepApplied(position, count): applied(steps: count, through: position)
+        case let .stepApplied(position): applied(stepsThrough: position)
         case let .stepReached(index): reached(step: index)
         case let .transferLeadership(node, completion): transferLeadership(to: node, completion)
         case let .drain(draining):
@@ -274,7 +278,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
             compareClocks()
         case let .vitals(report): vitals.hear(report, from: node)
         case let .stepQuestion(position): answer(stepQuestion: position)
-        case let .stepReport(index, size): hear(stepApplied: index, wanting: size, from: node)
+        case let .stepReport(index): hear(stepApplied: index, from: node)
         case .snapshotBegin, .snapshotChunk, .snapshotEnd: break
         }
     }
@@ -303,7 +307,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
             isDraining: isDraining, snapshotsInstalled: snapshotsInstalled, damage: context.standing.damage,
             isDisputed: comparison.isDisputed && context.standing.hasOthers,
             oldestUnarchivedCommand: archive?.oldestCommand(in: core), impairment: vitals.impairment,
-            slowDisk: vitals.slowDisk, pendingSyncMilliseconds: vitals.pendingSyncMilliseconds)
+            slowDisk: vitals.slowDisk, pendingSyncMilliseconds: vitals.pendingSyncMilliseconds,
+            bulk: context.bulk.status)
     }
 
     // MARK: Effects
@@ -315,10 +320,10 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     }
 
     private func carryOutAll() {
+        noteTouched(effects)
         guard !effects.isEmpty else { return }
         var now: [RaftEffect] = []
         swap(&now, &effects)
-        noteTouched(now)
         for effect in now { carryOut(effect) }
         now.removeAll(keepingCapacity: true)
         if effects.isEmpty { swap(&now, &effects) }
@@ -328,6 +333,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     private func noteTouched(_ effects: [RaftEffect]) {
         guard let touched = barriers.touched else { return }
         for case let .append(append) in effects where !append.entries.isEmpty { touched.note(append.entries) }
+        // Not the last index: the end of the log may be a deposed leader's, and other entries may be committed there.
+        barriers.noted(through: core.status.commitIndex)
     }
 
     private func carryOut(_ effect: RaftEffect) {

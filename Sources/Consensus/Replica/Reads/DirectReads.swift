@@ -12,7 +12,7 @@ import Raft
 struct DirectReads {
     struct Read {
         let askedAt: MonotonicTime
-        let completion: @Sendable (ReadBarrier) -> Void
+        let completion: @Sendable (ReadIndex) -> Void
         /// Whether the usual way has been asked too.
         var isOverdue: Bool = false
     }

@@ -6,16 +6,30 @@ import Synchronization
 /// What threads that answer reads use without the loop: the lease, direct ReadIndex, and the wait until the state shows
 /// a confirmed index.
 final class ReadBarriers: Sendable {
+    typealias Completion = @Sendable (ReadIndex) -> Void
+
+    /// A read whose confirmed index has come before this node knew it as committed.
+    private struct EarlyRead {
+        let index: LogIndex
+        let since: MonotonicTime
+        let completion: Completion
+    }
+
     /// What the entries that this node has received are about; nil unless it wants leases.
     let touched: TouchedRecords?
     private let context: ReplicaContext
     private let applyLane: ApplyLane
     private let direct: Mutex<DirectReads>
     private let newestLease = Mutex(ReadLease.none)
+    private let noted: Atomic<UInt64> = Atomic(0)
+    /// Nil once the loop has ended.
+    private let early: Mutex<[EarlyRead]?> = Mutex([])
     /// When the state was last known to be current; 0 for never.
     private let freshNanoseconds = Atomic<UInt64>(0)
     /// The ticks for which reads use rounds after a direct read got no answer.
     private static let directRestTicks = 20
+    /// After this time an early read waits for the apply lane, which also tells of damage and of a full disk.
+    private static let earlyMillisecondsMax: UInt64 = 200
 
     init(_ context: ReplicaContext, applyLane: ApplyLane) {
         self.context = context
@@ -40,16 +54,66 @@ final class ReadBarriers: Sendable {
 
     var stalenessMilliseconds: UInt64? { freshAt.map { context.host.now().nanoseconds(since: $0) / 1_000_000 } }
 
-    /// Reads that were asked at this moment pass when the state here shows all entries up to `index`.
-    func pass(_ index: LogIndex, askedAt: MonotonicTime, _ completions: [@Sendable (ReadBarrier) -> Void]) {
-        if !completions.isEmpty { applyLane.noteInterest() }
-        let standing = context.standing
+    /// Tells reads that were asked at this moment the index that the cluster has confirmed. A round without reads is for
+    /// `freshAt` alone.
+    func pass(_ index: LogIndex, askedAt: MonotonicTime, _ completions: [Completion]) {
+        guard !completions.isEmpty else { return wait(for: index, askedAt: askedAt) { _ in } }
+        var answer = ReadIndex.confirmed(index)
+        if context.standing.isDamaged {
+            answer = .noQuorum
+        } else if applyLane.appliedIndex >= index {
+            freshNanoseconds.max(askedAt.nanoseconds, ordering: .releasing)
+            answer = .applied
+        }
+        for completion in completions { completion(answer) }
+    }
+
+    /// Calls when the state here shows all entries up to the index.
+    ///
+    /// - Parameter askedAt: the state is then current as of this moment.
+    func wait(for index: LogIndex, askedAt: MonotonicTime?, _ completion: @escaping @Sendable (ReadBarrier) -> Void) {
         let finish: @Sendable (Bool) -> Void = { [self] isApplied in
-            let isHere = isApplied && !standing.isDamaged
-            if isHere { freshNanoseconds.max(askedAt.nanoseconds, ordering: .releasing) }
-            for completion in completions { completion(isHere ? .passed : .noQuorum) }
+            let isHere = isApplied && !context.standing.isDamaged
+            if isHere, let askedAt { freshNanoseconds.max(askedAt.nanoseconds, ordering: .releasing) }
+            completion(isHere ? .passed : .noQuorum)
         }
         if applyLane.appliedIndex >= index { finish(true) } else { applyLane.post(.whenApplied(index, finish)) }
+    }
+
+    // MARK: Reads that skip entries
+
+    /// `touched` knows what the committed entries through this index are about. Load it before `touched`.
+    var notedIndex: LogIndex { LogIndex(noted.load(ordering: .acquiring)) }
+
+    /// Called by the loop after each step.
+    func noted(through index: LogIndex) {
+        guard index > notedIndex else { return }
+        noted.store(index.rawValue, ordering: .releasing)
+        for read in takeEarly(where: { $0.index <= index }) { read.completion(.confirmed(read.index)) }
+    }
+
+    /// Passes a confirmed index on once it is known what the entries up to it are about.
+    func whenNoted(_ index: LogIndex, _ completion: @escaping Completion) {
+        let read = EarlyRead(index: index, since: context.host.now(), completion: completion)
+        // A node that waits for space would skip ever more.
+        guard touched != nil, !context.shortages.isStalled else { return waitForAll(read) }
+        let answer: ReadIndex? = early.withLock { early in
+            guard index > notedIndex else { return .confirmed(index) }
+            early?.append(read)
+            return early == nil ? .noQuorum : nil
+        }
+        if let answer { completion(answer) }
+    }
+
+    private func waitForAll(_ read: EarlyRead) {
+        wait(for: read.index, askedAt: nil) { read.completion($0 == .passed ? .applied : .noQuorum) }
+    }
+
+    private func takeEarly(where isTaken: (EarlyRead) -> Bool) -> [EarlyRead] {
+        early.withLock { early in
+            defer { early?.removeAll(where: isTaken) }
+            return early?.filter(isTaken) ?? []
+        }
     }
 
     // MARK: Direct ReadIndex
@@ -64,17 +128,21 @@ final class ReadBarriers: Sendable {
     }
 
     /// Stops asking, and returns the reads that still wait.
-    func close() -> [DirectReads.Read] {
-        direct.withLock { direct in
+    func close() -> [Completion] {
+        let asked = direct.withLock { direct in
             direct.forgetRoute()
             return direct.removeAll()
         }
+        return asked.map(\.completion) + (early.withLock { $0.take() } ?? []).map(\.completion)
     }
 
-    /// A read barrier for a thread that has lanes of its own.
-    func readBarrier(by lane: Int, _ completion: @escaping @Sendable (ReadBarrier) -> Void) {
+    /// Asks the cluster for an index.
+    ///
+    /// - Parameter lane: of a thread that has lanes of its own.
+    func confirm(by lane: Int?, _ completion: @escaping Completion) {
+        guard !context.standing.refusesRequests else { return completion(.noQuorum) }
         let read = DirectReads.Read(askedAt: context.host.now(), completion: completion)
-        guard let request = direct.withLock({ $0.ask(by: lane, read, draw: context.host.draw) }) else {
+        guard let lane, let request = direct.withLock({ $0.ask(by: lane, read, draw: context.host.draw) }) else {
             return ask(read)
         }
         let message = RaftMessage(
@@ -102,6 +170,7 @@ final class ReadBarriers: Sendable {
     /// Repeats the reads that have had no answer for two ticks; the first answer counts. Called once a tick.
     func askOverdue() {
         let now = context.host.now()
+        takeEarly { $0.since.adding(milliseconds: Self.earlyMillisecondsMax) < now }.forEach(waitForAll)
         let patience = 2 * UInt64(context.options.tickMilliseconds) * 1_000_000
         guard now.nanoseconds > patience else { return }
         let late = direct.withLock {

@@ -8,30 +8,6 @@ package struct LeaseRead: Sendable {
     let takenAt: MonotonicTime
 }
 
-/// What a lease allows to be answered from a snapshot.
-package struct LeaseScope: Sendable {
-    /// The snapshot has every entry that this node has received: anything may be answered from it.
-    package let isWhole: Bool
-    /// The time of the newest entry received since the start: a right must hold by it too. nil if there was none; then nothing is permitted, or the scope is whole.
-    package let time: LogTime?
-    private let snapshot: LogIndex
-    // It lives as long as the replica, which whoever asks has; it is not counted for each request.
-    private unowned(unsafe) let touched: TouchedRecords?
-
-    init(isWhole: Bool, snapshot: LogIndex, touched: TouchedRecords?) {
-        self.isWhole = isWhole
-        self.snapshot = snapshot
-        self.touched = touched
-        time = touched?.time
-    }
-
-    /// Whether nothing that the snapshot lacks is about this record, or about what decides who may see it. Allocates nothing.
-    package func permits(_ dataset: DatasetID, _ key: RawSpan) -> Bool { isWhole || touched.map { $0.newest(dataset, key) <= snapshot } ?? false }
-
-    /// The same of every record that the dataset has or might have.
-    package func permits(_ dataset: DatasetID) -> Bool { isWhole || touched.map { $0.newest(dataset) <= snapshot } ?? false }
-}
-
 /// Reading by a lease, in this order: `beginLeaseRead`, then take a snapshot of the state, then `permits`. Answers as new as those of
 /// `readBarrier`, without a word to another node. Whenever it says no, a barrier is what is left.
 ///
@@ -58,13 +34,13 @@ extension Replica {
 
     /// The same record by record: while writes arrive there is hardly a snapshot that lacks nothing, but what it lacks is about few records. nil if
     /// there is no lease, or the snapshot does not reach as far as what was committed when it began. Costs a mutex and a look at the clock.
-    package func scope(of read: LeaseRead, snapshot index: LogIndex) -> LeaseScope? {
+    package func scope(of read: LeaseRead, snapshot index: LogIndex) -> ReadScope? {
         // In this order: what is received after the look at the lease is acknowledged to nobody before the look at the clock, unless the
         // lease has ended by then.
         let lease = readLease
         let now = context.host.now()
         guard lease.isHeld(takenAt: read.takenAt.nanoseconds, now: now.nanoseconds), index >= lease.grantedIndex else { return nil }
         // The loop has noted what entries touch before it told of a lease that counts them as received.
-        return LeaseScope(isWhole: index >= lease.receivedIndex, snapshot: index, touched: barriers.touched)
+        return ReadScope(isWhole: index >= lease.receivedIndex, snapshot: index, touched: barriers.touched)
     }
 }

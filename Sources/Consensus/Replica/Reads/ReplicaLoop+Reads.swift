@@ -6,10 +6,10 @@ extension ReplicaLoop {
     struct Round {
         /// When the earliest read was requested.
         var askedAt: MonotonicTime
-        var completions: [@Sendable (ReadBarrier) -> Void] = []
+        var completions: [@Sendable (ReadIndex) -> Void] = []
     }
 
-    func queueRead(_ askedAt: MonotonicTime, _ completion: @escaping @Sendable (ReadBarrier) -> Void) {
+    func queueRead(_ askedAt: MonotonicTime, _ completion: @escaping @Sendable (ReadIndex) -> Void) {
         var round = arriving.take() ?? Round(askedAt: askedAt)
         round.askedAt = min(round.askedAt, askedAt)
         round.completions.append(completion)
@@ -20,15 +20,19 @@ extension ReplicaLoop {
         if let round = arriving.take() { ask(round) }
     }
 
-    /// Begins a round where nobody has asked for long: how old the state is must be known.
+    /// Begins a round when no read has shown for long that the state is current: its age must be known.
     func keepFresh(_ now: MonotonicTime) {
         let due = max(lastRound, barriers.freshAt ?? lastRound).adding(milliseconds: options.freshnessMilliseconds)
-        if reads.isEmpty, now > due, core.status.leader != .none { ask(Round(askedAt: now)) }
+        guard now > due, core.status.leader != .none,
+            now > min(context.bulk.postponedUntil, due.adding(milliseconds: BulkBudget.postponeMilliseconds)),
+            !reads.values.contains(where: \.completions.isEmpty)
+        else { return }
+        lastRound = now
+        ask(Round(askedAt: now))
     }
 
     private func ask(_ round: Round) {
         let id = ReadID(number())
-        lastRound = host.now()
         reads[id] = round
         step(.read(id))
     }

@@ -47,7 +47,7 @@ final class RewriteLane: LaneWork {
     // MARK: The work
 
     func begin() -> LanePause {
-        context.host.stand(.back)
+        context.host.standBack()
         return .untilPosted
     }
 

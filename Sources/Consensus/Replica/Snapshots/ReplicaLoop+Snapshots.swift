@@ -54,6 +54,7 @@ extension ReplicaLoop {
         installing = nil
         if let snapshot {
             snapshotsInstalled += 1
+            barriers.touched?.noteEverything(through: snapshot.position.index)
             if core.needsSnapshot(at: snapshot.position) {
                 logLane.post(.reset(snapshot.position))
                 step(.snapshotInstalled(snapshot))

@@ -71,12 +71,6 @@ final class SpaceGate {
         return !logLane.currentMetrics.isLowOnSpace && space?.diskFreeBytes ?? needed >= needed
     }
 
-    /// Whether the state's file may grow by the pages that a group of steps copies.
-    var hasSpaceForGroups: Bool {
-        guard let space else { return false }
-        return hasSpareDisk && !space.hasImage && min(space.roomBytes, space.diskFreeBytes) >= 2 * space.dataBytes
-    }
-
     func take(_ space: StateSpace, _ costs: CostModel) {
         (self.space, self.costs) = (space, costs)
         sendReport()

@@ -29,6 +29,9 @@ struct VitalsMonitor {
     private var tickedAt: Int64?
     private var reportAt: Int64 = 0
     private var leaseWantedAt: Int64
+    /// Whether a read has come since the last report.
+    private var hasReaders: Bool = false
+    private var ownWindowBytes: Int = BulkWindow.wideBytes
     /// As the core was last told.
     private var delayTicks: Int = 0
     private var declinesLease: Bool = false
@@ -55,6 +58,10 @@ struct VitalsMonitor {
 
     func roundTripMilliseconds(to node: NodeID) -> UInt64 { UInt64(judge.peer(node)?.lastingRoundTrip ?? 0) }
 
+    func isImpaired(_ node: NodeID) -> Bool {
+        judge.peer(node).map { $0.isFresh(at: context.nowMilliseconds) && $0.report.windowBytes == nil } ?? false
+    }
+
     mutating func hear(_ report: VitalsReport, from node: NodeID) {
         judge.hear(report, from: node, at: context.nowMilliseconds)
     }
@@ -77,7 +84,9 @@ struct VitalsMonitor {
     /// Measures, judges and reports. Returns what the core must hear.
     ///
     /// - Parameter isFit: whether nothing else keeps the node from another member's work.
-    mutating func tick(_ status: RaftStatus, _ membership: Membership, isFit: Bool) -> [RaftEvent] {
+    mutating func tick(_ status: RaftStatus, _ membership: Membership, isFit: Bool, isCheckpointBehind: Bool)
+        -> [RaftEvent]
+    {
         let now = context.nowMilliseconds
         let service = context.clientService.withLock { $0 }
         measure(at: now)
@@ -86,18 +95,27 @@ struct VitalsMonitor {
         if status.leader != .none { own.leader = status.leader }
         judge.judge(own, in: membership, at: now)
         context.standing.impairment = impairment
+        let delay = min(judge.quorumDelay(own, in: membership, at: now), Self.delayMillisecondsMax)
+        let wasRead = context.hasReaders.exchange(false, ordering: .relaxed)
+        hasReaders = hasReaders || wasRead
         if now >= reportAt {
-            report(to: membership, isAvailable: isFit && impairment == nil && service?.takesClients != false, at: now)
+            if context.options.isWaitedFor {
+                let hadReaders = exchange(&hasReaders, with: false)
+                ownWindowBytes = context.bulk.adjust(hasReaders: hadReaders, quorumMilliseconds: delay)
+            }
+            report(
+                to: membership, isAvailable: isFit && impairment == nil && service?.takesClients != false,
+                windowBytes: isCheckpointBehind && context.options.isWaitedFor ? BulkWindow.stepBytes : ownWindowBytes,
+                at: now)
         }
+        let windows = judge.peers.filter { $0.isFresh(at: now) }.compactMap(\.report.windowBytes)
+        context.bulk.publish(windowBytes: min(ownWindowBytes, Int(windows.min() ?? .max)))
 
         var events: [RaftEvent] = status.role == .leader && lacksEvidence(at: now) ? [.writeTime] : []
-        let delay = min(judge.quorumDelay(own, in: membership, at: now), Self.delayMillisecondsMax)
         let ticks = Int(delay) / context.options.tickMilliseconds
         if exchange(&delayTicks, with: ticks) != ticks { events.append(.delay(ticks: ticks)) }
         // Whoever has just switched leases on gets one before the first read.
-        if context.hasReaders.exchange(false, ordering: .relaxed) || membership.readMode != .lease {
-            leaseWantedAt = now
-        }
+        if wasRead || membership.readMode != .lease { leaseWantedAt = now }
         let declines = impairment != nil || now - leaseWantedAt > Self.leaseInterestMilliseconds
         if exchange(&declinesLease, with: declines) != declines { events.append(.declineLease(declines)) }
         return events
@@ -130,7 +148,7 @@ struct VitalsMonitor {
         }
     }
 
-    private mutating func report(to membership: Membership, isAvailable: Bool, at now: Int64) {
+    private mutating func report(to membership: Membership, isAvailable: Bool, windowBytes: Int, at now: Int64) {
         reportAt = now + PeerVitals.reportMilliseconds
         let receivers = membership.members.map(\.id).filter {
             $0 != context.options.node && context.transport.levelKnown(by: $0)?.reportsVitals == true
@@ -139,6 +157,7 @@ struct VitalsMonitor {
         judge.forget { !receivers.contains($0) }
         var report = judge.report(own, in: membership, at: now)
         report.isAvailable = isAvailable
+        report.windowBytes = impairment == nil ? Int64(windowBytes) : nil
         report.syncAge = log.lastBegan.map { now - $0 }
         for node in receivers {
             let peer = judge.peer(node)

@@ -22,10 +22,12 @@ struct VitalsReport: Equatable, Sendable {
     var isAvailable: Bool = false
     /// Whether the sender has been in touch with a query node for some seconds.
     var reachesQueryNode: Bool = false
+    /// The bulk work that the sender bears (`BulkWindow`); nil if it is impaired, and no job is to wait for it.
+    var windowBytes: Int64?
 
-    /// Seven times as i64, with -1 for none, and three booleans.
+    /// Eight numbers as i64, with -1 for none, and three booleans.
     func encode(into out: inout ByteWriter) {
-        for time in [sentAt, echo, echoAge, delay, sync, syncAge, troubleAge] { out.write(time ?? -1) }
+        for time in [sentAt, echo, echoAge, delay, sync, syncAge, troubleAge, windowBytes] { out.write(time ?? -1) }
         for flag in [isQueryNode, isAvailable, reachesQueryNode] { out.write(flag) }
     }
 }
@@ -39,6 +41,7 @@ extension VitalsReport {
         sync = try Self.time(&reader) ?? 0
         syncAge = try Self.time(&reader)
         troubleAge = try Self.time(&reader)
+        windowBytes = try Self.time(&reader)
         isQueryNode = try reader.readBool()
         isAvailable = try reader.readBool()
         reachesQueryNode = try reader.readBool()

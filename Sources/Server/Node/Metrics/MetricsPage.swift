@@ -98,6 +98,16 @@ struct MetricsPage {
             "kho_snapshots_installed_total", .counter,
             "Times that another node's state replaced this one's, which was too far behind or damaged.",
             status.snapshotsInstalled)
+        page.add(
+            "kho_bulk_window_bytes", .gauge, "Bytes of large writes or of a build that may be in flight.",
+            status.bulk.windowBytes)
+        page.add(
+            "kho_apply_wait_seconds", .gauge,
+            "The recent mean wait of small requests that needed an entry to be applied. It narrows the window.",
+            [
+                ([("kind", "read")], Double(status.bulk.readWaitMicroseconds) / 1e6),
+                ([("kind", "write")], Double(status.bulk.writeWaitMicroseconds) / 1e6),
+            ])
         page.add("kho_state_bytes", .gauge, "Bytes of the state that are in use.", status.dataBytes)
         page.add(
             "kho_state_limit_bytes", .gauge, "Bytes that the state may have: [storage] map_size.",

@@ -1,110 +1,151 @@
+import CKhoPlatform
 import Core
-import NIOCore
-import QueryService
 import Replica
 import Store
 import Synchronization
+import Threads
 
-/// Builds new indexes, clears dropped ones and sweeps deleted fields: the leader proposes the steps, and a query node
-/// slows them for the sake of its clients. The progress is in the replicated state alone, so any leader goes on.
+/// Builds new indexes, clears dropped ones and sweeps deleted fields while this node leads. The replica paces the
+/// steps. The progress is in the replicated state alone, so any leader goes on.
 final class IndexBuilder: Sendable {
-    private let store: StateStore
-    private let replica: Replica
-    private let query: QueryServer?
-    private let loops: [any EventLoop]
-    private let task = Mutex<Task<Void, Never>?>(nil)
+    /// What a completion of the replica leaves for the builder's thread.
+    private final class Answer<Value: Sendable>: Sendable {
+        let value: Mutex<Value?> = Mutex(nil)
+    }
 
     /// The pause between two polls of the state, if there is nothing to do or a step was refused.
-    private static let pause = Duration.milliseconds(100)
-    /// Steps, and samples of the reads, between two polls of the state. Steps after the last one do nothing.
-    private static let roundSteps = 8, roundSamples = 20
+    private static let pauseNanoseconds: UInt64 = 100_000_000
+    private static let niceness: Int32 = 5
 
-    /// - Parameter loops: the event loops of `query`.
-    init(store: StateStore, replica: Replica, query: QueryServer?, loops: [any EventLoop]) {
-        (self.store, self.replica, self.query, self.loops) = (store, replica, query, loops)
+    private let store: StateStore
+    private let replica: Replica
+    private let bell: Doorbell = Doorbell()
+    private let isStopped: Atomic<Bool> = Atomic(false)
+
+    init(store: StateStore, replica: Replica) {
+        self.store = store
+        self.replica = replica
     }
 
     func start() {
-        let started = Task { await run() }
-        task.withLock { $0 = started }
+        NamedThread("kho-indexes") { [self] in
+            _ = kho_stand_back(Self.niceness)
+            run()
+        }.detach()
     }
 
-    /// Waits for a sample, which needs the event loops, but not for a step, which may wait for other members.
-    func stop() async {
-        let running = task.withLock { $0.take() }
-        running?.cancel()
-        if query != nil { await running?.value }
+    /// Proposes nothing more. Waits neither for a sort nor for a step, which may wait for other members.
+    func stop() {
+        isStopped.store(true, ordering: .relaxed)
+        bell.ring()
     }
 
-    private func run() async {
-        var pace = BuildPace()
+    private var isRunning: Bool { !isStopped.load(ordering: .relaxed) }
+    private var mayWork: Bool { isRunning && replica.raftStatus.role == .leader && !replica.isDamaged }
+
+    private func run() {
         var idleAt: AppliedState?
-        while !Task.isCancelled {
-            if let work = nextWork(idleAt: &idleAt) {
-                if let query {
-                    pace.isBuilding = work == .build
-                    await slowDown(for: query, &pace)
-                    continue
+        var build: SortedBuild?
+        while isRunning {
+            do throws(StoreError) {
+                if mayWork, try hasWork(idleAt: &idleAt) {
+                    if try work(&build) { continue }
+                } else {
+                    build = nil
                 }
-                if replica.raftStatus.role == .leader, await proposeRound() { continue }
+            } catch {
+                build = nil
+                if error.isDamage { replica.reportDamage("\(error)") }
             }
-            // Clients may have come before the next build begins.
-            if query != nil {
-                pace = BuildPace()
-                replica.pauseBetweenSteps(milliseconds: pace.pauseMilliseconds, size: pace.size)
-            }
-            try? await Task.sleep(for: Self.pause)
+            bell.sleep(nanoseconds: Self.pauseNanoseconds)
         }
     }
 
-    private enum Work { case build, removal }
-
-    /// - Parameter idleAt: the state of the last poll that found nothing. Only the catalogue and time make work.
-    private func nextWork(idleAt: inout AppliedState?) -> Work? {
-        let now: AppliedState = store.applied
-        guard !replica.isDamaged, now.policyIndex != idleAt?.policyIndex || now.time.minute != idleAt?.time.minute
-        else { return nil }
-        let found = try? store.withReadView { view throws(StoreError) in
-            (state: view.state, catalogue: view.catalogue, work: try view.nextIndexWork(isLowOnSpace: false))
-        }
-        guard let found else { return nil }
-        if found.work == nil { idleAt = found.state }
-        return found.work.map { found.catalogue.index($0) == nil ? .removal : .build }
+    /// Only the catalogue and time make work.
+    private func mayHaveWork(since state: AppliedState?) -> Bool {
+        let now = store.applied
+        return now.policyIndex != state?.policyIndex || now.time.minute != state?.time.minute
     }
 
-    /// Proposes a round of steps. Returns false if there is nothing that may be done now, or a step was not applied.
-    private func proposeRound() async -> Bool {
-        let status: ReplicaStatus = await withCheckedContinuation { continuation in
-            replica.status { continuation.resume(returning: $0) }
+    /// - Parameter idleAt: the state of the last poll that found nothing.
+    private func hasWork(idleAt: inout AppliedState?) throws(StoreError) -> Bool {
+        guard mayHaveWork(since: idleAt) else { return false }
+        idleAt = try store.withReadView { view throws(StoreError) in
+            try view.nextIndexWork(isLowOnSpace: false) == nil ? view.state : nil
         }
-        let work = try? store.withReadView { view throws(StoreError) -> (index: UInt32, stepsMax: Int, level: Level)? in
-            guard let index = try view.nextIndexWork(isLowOnSpace: status.isLowOnSpace) else { return nil }
-            return (index, try view.groupSteps(of: index), view.catalogue.level)
+        return idleAt == nil
+    }
+
+    /// Does a part of the work. Returns false if nothing may be done now, or a step was not applied.
+    private func work(_ build: inout SortedBuild?) throws(StoreError) -> Bool {
+        let isLowOnSpace = ask { answer in replica.status { answer($0.isLowOnSpace) } } ?? true
+        let next = try store.withReadView { view throws(StoreError) -> (number: UInt32, wantsHints: Bool)? in
+            guard let number = try view.nextIndexWork(isLowOnSpace: isLowOnSpace) else { return nil }
+            return (number, try view.wantsHints(number))
         }
-        guard let work else { return false }
-        let step = Command.indexStep(index: work.index).encoded()
-        let recordsMax = work.level.knowsShortSteps ? BuildPace.shortStepRecords : nil
-        let short = Command.indexStep(index: work.index, recordsMax: recordsMax).encoded()
-        var steps = 0
-        while steps < Self.roundSteps {
-            let results = await withCheckedContinuation { continuation in
-                replica.propose(step: step, stepsMax: max(1, work.stepsMax - steps), short: short) {
-                    continuation.resume(returning: $0)
-                }
+        if build?.index != next?.number { build = nil }
+        guard let next else { return false }
+        if build == nil, next.wantsHints {
+            guard openHints(next.number) else { return false }
+            build = SortedBuild(index: next.number)
+        }
+        guard let sorted = build, !sorted.isFinished else { return step(next.number) }
+        guard let failure = try hint(sorted) else { return true }
+        // After an erasure. The steps keep the build going however many follow.
+        guard failure == .refused(.busy), step(next.number) else { return false }
+        // A hint that is admitted without the barrier could name an erased record.
+        if !openHints(next.number) { build = nil }
+        return build != nil
+    }
+
+    private func step(_ number: UInt32) -> Bool {
+        failure(of: Array(repeating: .indexStep(index: number), count: replica.roundSteps)) == nil && passBarrier()
+    }
+
+    /// Writes maintain their entries from here on, and the barrier shows every erasure before (`HintGuard`).
+    private func openHints(_ index: UInt32) -> Bool {
+        failure(of: [.indexHint(IndexHint(index: index))]) == nil && passBarrier()
+    }
+
+    /// Proposes hints until a round fails, or more urgent work may have come.
+    private func hint(_ build: SortedBuild) throws(StoreError) -> ProposalResult? {
+        let began = store.applied
+        while mayWork, !build.isFinished, !mayHaveWork(since: began) {
+            guard build.hasHints else {
+                try build.advance(in: store)
+                continue
             }
-            guard case .applied? = results.last else { return false }
-            steps += results.count
+            let count = replica.roundSteps
+            let hints = try store.withReadView { view throws(StoreError) in try build.hints(atMost: count, view) }
+            if !hints.isEmpty, let failure = failure(of: hints.map(Command.indexHint)) { return failure }
+            build.pass(count)
         }
-        // A storage node shows readers what it has applied only when one of them asks.
-        return await withCheckedContinuation { continuation in
-            replica.readBarrier { continuation.resume(returning: $0 == .passed) }
-        }
+        return nil
     }
 
-    private func slowDown(for query: QueryServer, _ pace: inout BuildPace) async {
-        for _ in 0..<Self.roundSamples where !Task.isCancelled {
-            await pace.sample(query, loops: loops)
-            replica.pauseBetweenSteps(milliseconds: pace.pauseMilliseconds, size: pace.size)
+    /// Proposes a round; nil if it was applied.
+    private func failure(of steps: [Command]) -> ProposalResult? {
+        let result = ask { replica.propose(steps: steps, $0) } ?? .unknown
+        if case .applied = result { return nil }
+        return result
+    }
+
+    /// A storage node shows readers what it has applied only when one of them asks.
+    private func passBarrier() -> Bool { ask { replica.readBarrier($0) } == .passed }
+
+    /// Waits for the replica's answer; nil once the builder is stopped.
+    private func ask<Value: Sendable>(_ question: (@escaping @Sendable (Value) -> Void) -> Void) -> Value? {
+        guard isRunning else { return nil }
+        let answer = Answer<Value>()
+        question { [bell] value in
+            answer.value.withLock { $0 = value }
+            bell.ring()
         }
+        // Sleeping first takes the ring, which would otherwise end the next pause.
+        while isRunning {
+            bell.sleep(nanoseconds: Self.pauseNanoseconds)
+            if let value = answer.value.withLock({ $0 }) { return value }
+        }
+        return nil
     }
 }

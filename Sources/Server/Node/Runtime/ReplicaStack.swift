@@ -176,7 +176,7 @@ final class ReplicaStack: AdministeredStack {
         }
         self.logger = logger
         stewards = StewardService(store: store, replica: replica)
-        indexBuilder = IndexBuilder(store: store, replica: replica, query: query, loops: Array(loops.clients.makeIterator()))
+        indexBuilder = IndexBuilder(store: store, replica: replica)
         self.store = store
         logger.info(
             "files opened",
@@ -225,7 +225,7 @@ final class ReplicaStack: AdministeredStack {
         replica.start()
         jumps.start(store: store, replica: replica, logger: logger)
         archive?.start()
-        indexBuilder.start()
+        if query == nil { indexBuilder.start() }
         disclosureUpkeep.start()
         gaps.start()
         rewrites.start()
@@ -245,7 +245,7 @@ final class ReplicaStack: AdministeredStack {
     /// Clients first, then the disclosure log, the archive, the replica with a last checkpoint, and the peers.
     func stop() async {
         await fences.stop()
-        await indexBuilder.stop()
+        indexBuilder.stop()
         await query?.stop()
         queryAudit?.end()
         await stopDisclosures()

@@ -58,6 +58,9 @@ package struct DisclosureEnd: Sendable {
     private static func has(_ bytes: UInt64, of name: LogFile, in folder: String) -> Bool {
         var status = stat()
         if stat(folder + "/" + name.name, &status) == 0, status.st_size >= bytes { return true }
+        if let lines = try? JournalLines.of(folder + "/" + name.name, on: SystemDisk.shared), lines.end >= bytes {
+            return true
+        }
         let compressed = LogFile(log: name.log, number: name.number, isCompressed: true)
         guard let lines = try? LogFileReader(compressed, in: folder, on: SystemDisk.shared) else { return false }
         while lines.offset < bytes, (try? lines.next { _ in true }) == true {}

@@ -159,6 +159,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
 
     func submit(_ request: Request) {
         if !request.isLong, queue.isWithoutShort, !isFull { return worker.submit(request, from: self) }
+        request.principal = request.principal ?? identity.boundPrincipal(of: request.caller) ?? PrincipalID(0)
         queue.add(request)
         giveToWorker()
     }
@@ -211,13 +212,15 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
         if !cancelled.isEmpty { cancelled.remove(stream) }
         identity.removeContext(on: stream)
         let request: RequestBytes.Charge = memory.remove(stream)
-        if !request.isGet { ended(request.operation, on: stream) }
+        if !request.isGet { ended(request, on: stream) }
         state.answered(stream)
         if state.isDrained { finish() }
     }
 
     @inline(never)
-    private func ended(_ operation: RequestMetrics.Operation, on stream: UInt32) {
+    private func ended(_ request: RequestBytes.Charge, on stream: UInt32) {
+        let operation = request.operation
+        if request.isLargeWrite { worker.largeWrites.end(stream, of: self) }
         if operation == .watch { worker.watches.end(stream, of: self) }
         loop.requestMetrics.answered(operation)
         loop.requestMetrics.took(nanoseconds: memory.requests.nanoseconds(since: stream), operation)

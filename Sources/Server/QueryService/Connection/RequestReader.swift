@@ -116,7 +116,7 @@ final class RequestReader {
         case .put, .update, .delete, .batch:
             let bytes: RawSpan = try body.readSpan(body.remaining)
             if bytes.byteCount > Limits.lightRequestBytes {
-                try worker.largeWrites.add(opcode, stream: stream, body: bytes, from: connection, beside: worker)
+                try worker.largeWrites.add(opcode, stream: stream, body: bytes, from: connection)
             } else {
                 try worker.writes.begin(opcode, stream: stream, body: bytes, from: connection)
             }

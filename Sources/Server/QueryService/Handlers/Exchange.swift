@@ -85,7 +85,9 @@ struct Exchange {
 
     /// Queues the request's next step.
     func submit(_ step: Request.Body, mustBeNewest: Bool = false) {
-        connection.submit(Request(stream: stream, caller: request.caller, body: step, mustBeNewest: mustBeNewest))
+        let next = Request(stream: stream, caller: request.caller, body: step, mustBeNewest: mustBeNewest)
+        if next.isContinuation, loop.hasPaused, basis.isNewest { next.keptGround = request.ground }
+        connection.submit(next)
     }
 
     /// Refuses for want of a right, with an audit line. An unknown dataset gets the same answer.
@@ -191,6 +193,16 @@ struct Exchange {
         }
         connection.fail(stream, WireError(.stale, retryAfterMilliseconds: 200))
         return false
+    }
+
+    /// Whether the snapshot may lack acknowledged entries that touch none of the request's records.
+    var maySkipEntries: Bool { basis.isNewest && request.ground != .barrier }
+
+    /// Answers the request from a snapshot that lacks none.
+    func retryWithEveryEntry() {
+        request.wantsBarrier = true
+        request.needsEveryEntry = true
+        retryAfterBarrier()
     }
 
     /// Answers the request after a barrier instead.

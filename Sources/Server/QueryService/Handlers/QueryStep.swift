@@ -84,6 +84,15 @@ struct QueryStep {
         } catch { throw .store(error) }
     }
 
+    func hasUnbuiltIndex(_ view: borrowing ReadView) throws(ReadRefusal) -> Bool {
+        do throws(StoreError) {
+            for index in view.catalogue.dataset(plan.dataset)?.indexes ?? [] where try !view.status(of: index).isBuilt {
+                return true
+            }
+        } catch { throw .store(error) }
+        return false
+    }
+
     /// The end of the pause that keeps the caller from an index for the query's order; nil if none does.
     func endOfPauseOfIndex(_ view: borrowing ReadView) throws(ReadRefusal) -> LogTime? {
         guard let dataset = view.catalogue.dataset(plan.dataset) else { return nil }

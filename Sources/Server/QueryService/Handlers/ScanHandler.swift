@@ -45,6 +45,10 @@ struct ScanHandler {
             exchange.admits(message.preamble.fields, by: step.plan)
         else { return }
         var search: QueryPlan = try step.search(scan.progress, view)
+        // The step that completes an index touches no record, but a sort without it may be refused.
+        if isFirst, search.lacksIndex, exchange.maySkipEntries, try step.hasUnbuiltIndex(view) {
+            return exchange.retryWithEveryEntry()
+        }
         let stepBegan: MonotonicTime = .now()
         if isFirst, message.mayBePrepared {
             do throws(StoreError) { try view.prepare(search, filter: message.selection.filter) } catch {

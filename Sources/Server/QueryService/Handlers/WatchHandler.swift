@@ -26,12 +26,9 @@ struct WatchHandler {
         var feed: Feed = try takeFeed(seal, plan)
         defer { watch.feed = feed }
         watch.prepare(&feed, for: plan)
-        // A lease covers the dataset's records, not the index that another node has come to.
-        if exchange.request.ground == .lease, let position = feed.position,
-            position.newestIndex > view.state.position.index
-        {
-            exchange.request.wantsBarrier = true
-            return exchange.retryAfterBarrier()
+        // A snapshot that skips entries has the dataset's records, not the index that another node has come to.
+        if exchange.maySkipEntries, let position = feed.position, position.newestIndex > view.state.position.index {
+            return exchange.retryWithEveryEntry()
         }
         let end: Feed.End = try fill(from: &feed, plan, view)
         watch.hasTakenLongStep = !isBrief

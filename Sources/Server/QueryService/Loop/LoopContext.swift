@@ -32,6 +32,9 @@ final class LoopContext: @unchecked Sendable {
     var queryMetrics: QueryMetrics = QueryMetrics()
     var keptViews: KeptViews = KeptViews()
     var keptSorts: KeptSorts = KeptSorts()
+    /// Whether the last long step has paused.
+    private(set) var hasPaused: Bool = false
+    private var sharedUntil: MonotonicTime = MonotonicTime(nanoseconds: 0)
 
     init(
         eventLoop: any EventLoop, replica: Replica, store: StateStore, settings: QuerySettings, gate: DisclosureGate,
@@ -49,7 +52,12 @@ final class LoopContext: @unchecked Sendable {
     /// that is later. So a clock that is set back revives no token. The voters' time replaces an outvoted clock.
     func tokenTime(_ time: LogTime) -> Int64 { max(replica.correctedTime ?? settings.wallClock(), time.milliseconds) }
 
-    func beginTurn() {
+    /// How long a turn goes on with long requests alone.
+    var longTurnMilliseconds: Double { pacer?.isShared == true ? 0.5 : settings.turnMilliseconds }
+
+    func beginTurn(at now: MonotonicTime, hasShortRequests: Bool) {
+        if hasShortRequests { sharedUntil = now.adding(milliseconds: settings.sharedMilliseconds) }
+        pacer?.isShared = now < sharedUntil
         turnMetrics.turns += 1
         isOutOfService = replica.isDamaged
         pacer?.poll()
@@ -72,8 +80,9 @@ final class LoopContext: @unchecked Sendable {
 
     /// Returns the records that are left to examine if the step has paused, otherwise nil.
     func endStep() -> Int? {
-        guard let rest = pacer?.endStep() else { return nil }
-        turnMetrics.pauses += 1
+        let rest = pacer?.endStep()
+        hasPaused = rest != nil
+        if hasPaused { turnMetrics.pauses += 1 }
         return rest
     }
 

@@ -23,14 +23,10 @@ final class LoopWorker: @unchecked Sendable {
     /// A connection's part of the worker's queues. The connection stores it, so that it needs no look-up.
     struct Lanes {
         fileprivate var short: FairLane<WorkItem> = FairLane()
-        fileprivate var long: FairLane<WorkItem> = FairLane()
         /// The last turn that answered the connection.
         fileprivate var lastTurn: Int = 0
 
-        mutating func shrink() {
-            if short.isEmpty { short = FairLane() }
-            if long.isEmpty { long = FairLane() }
-        }
+        mutating func shrink() { if short.isEmpty { short = FairLane() } }
     }
 
     let loop: LoopContext
@@ -41,16 +37,14 @@ final class LoopWorker: @unchecked Sendable {
     let polling: BusyPolling
     let buffers: LoopBuffers = LoopBuffers()
     private let handlers: RequestHandlers
-    /// The loop's index among the client loops, which selects its lanes to the voters.
-    private let number: Int
 
     /// The requests that came since the last barrier was asked for.
     private var arriving: [WorkItem] = []
     private var isFlushScheduled = false
-    private var barriers: BarrierWaits = BarrierWaits()
+    private let barriers: BarrierWaits
     /// The requests that are ready: the short ones, and those that may take long.
     private var short = FairQueue<WorkItem>()
-    private var long = FairQueue<WorkItem>()
+    private var long: LongRequests = LongRequests()
     /// The next turn waits until sockets were read.
     private var isResting = false
     /// Short requests that are answered before the clock is read, and GETs of a connection before those of the next
@@ -68,7 +62,8 @@ final class LoopWorker: @unchecked Sendable {
     private var spareAnswered: [ClientConnection] = []
 
     init(_ loop: LoopContext, number: Int, steward: StewardHandler) {
-        (self.loop, self.number) = (loop, number)
+        self.loop = loop
+        barriers = BarrierWaits(loop, lane: number)
         connections = ConnectionSet(loop)
         watches = WatchRegistry(loop, connections)
         writes = WriteHandler(loop, connections)
@@ -79,8 +74,6 @@ final class LoopWorker: @unchecked Sendable {
 
     var eventLoop: any EventLoop { loop.eventLoop }
     var load: QueryLoad { connections.load + QueryLoad(requestsKeptBack: largeWrites.count) }
-    /// Whether reads have come for which no snapshot was taken yet.
-    var hasArriving: Bool { arriving.contains { $0.request.readsRecords } }
 
     /// Forgets a connection that has ended.
     func remove(_ connection: ClientConnection) {
@@ -128,6 +121,8 @@ final class LoopWorker: @unchecked Sendable {
                 // Reads that may be older do not wait for the barriers of others, which without a quorum take their
                 // time.
                 ready(item, .older)
+            } else if let ground = item.request.keptGround.take() {
+                ready(item, ground)
             } else if leaseRead != nil, !item.request.wantsBarrier {
                 ready(item, .lease)
             } else {
@@ -136,13 +131,7 @@ final class LoopWorker: @unchecked Sendable {
             return true
         }
         if !barriers.isFull, !batch.isEmpty {
-            let waiting = barriers.add(batch)
-            loop.replica.readBarrier(by: number) { [self] barrier in
-                eventLoop.execute { [self] in
-                    came(barrier, for: barriers.take(waiting))
-                    flush()
-                }
-            }
+            barriers.ask(for: batch) { [self] in resume($0, on: $1) }
         } else {
             arriving = batch
         }
@@ -151,15 +140,14 @@ final class LoopWorker: @unchecked Sendable {
 
     /// Ends all that waits for a stalled replica, which refuses what comes later.
     func abandonRequests() {
-        came(.noQuorum, for: barriers.takeAll())
-        flush()
+        resume(barriers.takeAll(), on: nil)
         connections.dismissAll()
     }
 
-    private func came(_ barrier: ReadBarrier, for items: [WorkItem]) {
+    private func resume(_ items: [WorkItem], on ground: Request.Ground?) {
         for item in items where item.connection.isOpen {
-            if barrier == .passed {
-                ready(item, .barrier)
+            if let ground {
+                ready(item, ground)
             } else if case .bind = item.request.body {
                 // So that open datasets can be read without a quorum.
                 ready(item, .older)
@@ -168,34 +156,38 @@ final class LoopWorker: @unchecked Sendable {
                 item.connection.flushSoon()
             }
         }
+        flush()
     }
 
     private func ready(_ item: WorkItem, _ ground: Request.Ground) {
         item.request.ground = ground
         item.request.turn = loop.turnMetrics.turns
-        if item.request.isLong {
-            long.add(item, to: item.connection.lanes.long)
-        } else {
-            short.add(item, to: item.connection.lanes.short)
-        }
+        if item.request.isLong { long.add(item) } else { short.add(item, to: item.connection.lanes.short) }
     }
 
     /// Answers, if the ground on which it is to be answered holds in this snapshot.
     private func serve(
-        _ item: WorkItem, _ older: Basis, _ scope: LeaseScope?, _ view: borrowing ReadView,
+        _ item: WorkItem, _ older: Basis, _ scope: ReadScope?, _ view: borrowing ReadView,
         _ answered: inout [ClientConnection]
     ) {
         switch item.request.ground {
         case .barrier: answer(item, .newest, nil, view, &answered)
         case .older: answer(item, older, nil, view, &answered)
+        case let .confirmed(index):
+            let scope = loop.replica.scope(through: index, snapshot: view.state.position.index)
+            guard !item.request.needsEveryEntry, SkipCheck(scope, loop).permits(item, view) else {
+                return barriers.hold(item, until: index)
+            }
+            answer(item, .newest, scope, view, &answered)
         case .lease:
-            guard let scope, LeaseCheck(scope, loop).permits(item, view) else { return waitForBarrier(item) }
+            guard let scope, SkipCheck(scope, loop).permits(item, view) else { return postpone(item, after: .lease) }
             answer(item, .newest, scope, view, &answered)
         }
     }
 
     /// The lease has ended, or the snapshot does not reach as far as it must.
-    private func waitForBarrier(_ item: WorkItem) {
+    private func postpone(_ item: WorkItem, after ground: Request.Ground) {
+        if case let .confirmed(index) = ground { return barriers.hold(item, until: index) }
         item.request.wantsBarrier = true
         arriving.append(item)
         scheduleFlush()
@@ -219,8 +211,8 @@ final class LoopWorker: @unchecked Sendable {
     /// - Parameter leaseRead: the lease, read after all ready requests came.
     private func turn(_ leaseRead: LeaseRead? = nil, at now: MonotonicTime? = nil) {
         guard !isResting, !(short.isEmpty && long.isEmpty) else { return }
-        loop.beginTurn()
         let began = now ?? .now()
+        loop.beginTurn(at: began, hasShortRequests: !short.isEmpty)
         // Before the snapshot is taken, so that it is no older.
         let older = Basis.older(
             since: loop.replica.stalenessMilliseconds.map {
@@ -232,14 +224,15 @@ final class LoopWorker: @unchecked Sendable {
         swap(&answered, &spareAnswered)
         var longs = 0
         func isOver() -> Bool {
-            loop.requestMetrics.recordLatencies(at: .now()).milliseconds(since: began) >= loop.settings.turnMilliseconds
+            loop.requestMetrics.recordLatencies(at: .now()).milliseconds(since: began)
+                >= (short.isEmpty ? loop.longTurnMilliseconds : loop.settings.turnMilliseconds)
         }
         do throws(StoreError) {
             try loop.store.withReadView { view throws(StoreError) in
                 view.pace(by: loop.pacer)
                 loop.followClocks(logTime: view.state.time, at: began)
                 connections.closeRevoked(view)
-                var scope: LeaseScope?
+                var scope: ReadScope?
                 if let leaseRead { scope = loop.replica.scope(of: leaseRead, snapshot: view.state.position.index) }
                 repeat {
                     takeUpcoming(view)
@@ -272,6 +265,7 @@ final class LoopWorker: @unchecked Sendable {
         ahead.removeAll()
         loop.turnMetrics.longMax = max(loop.turnMetrics.longMax, longs)
         let isSyncing = loop.gate.commit()
+        if barriers.hasBehind { barriers.waitForState { [self] in resume($0, on: $1) } }
         // One write for each connection, however many answers it got, but for what was written above.
         for connection in answered { connection.flushOutgoing() }
         answered.removeAll(keepingCapacity: true)
@@ -320,9 +314,9 @@ final class LoopWorker: @unchecked Sendable {
     /// A task for now would be run before sockets are read.
     private static let rest = TimeAmount.microseconds(100)
 
-    /// - Parameter scope: nil unless a lease permits the answer.
+    /// - Parameter scope: nil unless the snapshot may lack entries that are acknowledged.
     private func answer(
-        _ item: WorkItem, _ basis: Basis, _ scope: LeaseScope?, _ view: borrowing ReadView,
+        _ item: WorkItem, _ basis: Basis, _ scope: ReadScope?, _ view: borrowing ReadView,
         _ answered: inout [ClientConnection]
     ) {
         let connection = item.connection
@@ -340,15 +334,15 @@ final class LoopWorker: @unchecked Sendable {
     private func count(_ reads: Int, _ ground: Request.Ground) {
         switch ground {
         case .lease: loop.turnMetrics.leased += reads
-        case .barrier: loop.turnMetrics.behindBarrier += reads
+        case .barrier, .confirmed: loop.turnMetrics.behindBarrier += reads
         case .older: break
         }
     }
 
-    /// Answers some of the batch; the rest when it is the connection's turn again. Those that the lease does not permit
-    /// wait together for a barrier.
+    /// Answers some of the batch; the rest when it is the connection's turn again. Those that the scope does not permit
+    /// wait together.
     private func answer(
-        _ batch: GetBatch, _ item: WorkItem, _ basis: Basis, _ scope: LeaseScope?, _ view: borrowing ReadView
+        _ batch: GetBatch, _ item: WorkItem, _ basis: Basis, _ scope: ReadScope?, _ view: borrowing ReadView
     ) {
         let connection = item.connection
         let keys = batch.keys
@@ -359,11 +353,8 @@ final class LoopWorker: @unchecked Sendable {
             count(answered - batch.count - touched.count, item.request.ground)
             loop.requestMetrics.endGets(answered - batch.count - touched.count, since: item.request.came)
             if !touched.isEmpty {
-                waitForBarrier(
-                    WorkItem(
-                        connection: connection,
-                        request: Request(
-                            stream: 0, caller: .none, body: .gets(GetBatch(touched)), came: item.request.came)))
+                let rest = Request(stream: 0, caller: .none, body: .gets(GetBatch(touched)), came: item.request.came)
+                postpone(WorkItem(connection: connection, request: rest), after: item.request.ground)
             }
         }
         // One exchange serves all GETs, with their streams and callers in turn.
@@ -371,7 +362,7 @@ final class LoopWorker: @unchecked Sendable {
         for number in 0..<Self.getsAtOnce {
             guard let get = batch.takeNext() else { return }
             if let scope, !scope.isWhole,
-                !LeaseCheck(scope, loop).permits(get, keys.span.bytes.extracting(get.key), from: connection, view)
+                !SkipCheck(scope, loop).permits(get, keys.span.bytes.extracting(get.key), from: connection, view)
             {
                 touched.append(get, keys.span.bytes.extracting(get.key), batch.consistency)
             } else {

@@ -46,6 +46,12 @@ final class Request {
     var ground = Ground.barrier
     /// A lease was no ground for it: it waits for a barrier.
     var wantsBarrier = false
+    /// It resumes a step that has paused, whose ground still holds.
+    var keptGround: Ground?
+    /// It skips no entry, whatever that is about.
+    var needsEveryEntry: Bool = false
+    /// Whose turn a long request takes. It is set once, since a handle may end meanwhile.
+    var principal: PrincipalID?
     /// The turn before which it was ready.
     var turn = 0
     /// Where its next GETs begin among those that the worker has looked for ahead.
@@ -54,9 +60,11 @@ final class Request {
     var came: MonotonicTime
 
     /// What allows to answer a request that is ready.
-    enum Ground {
+    enum Ground: Equatable {
         /// A barrier has passed.
         case barrier
+        /// The cluster has confirmed this index, which the snapshot may not reach.
+        case confirmed(LogIndex)
         /// The node held a read lease: to be looked at once more in the snapshot.
         case lease
         /// The request may be answered from the state as it is here.

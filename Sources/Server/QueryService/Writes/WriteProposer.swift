@@ -48,7 +48,6 @@ final class WriteProposer: @unchecked Sendable {
     private func proposeGathered() {
         var all: [ProposedWrite] = []
         swap(&all, &proposing)
-        loop.turnMetrics.proposed += all.count
         let most = loop.store.level.groupsProposals ? Limits.groupedCommands : 1
         var rest = all[...]
         while !rest.isEmpty {
@@ -64,7 +63,12 @@ final class WriteProposer: @unchecked Sendable {
     }
 
     private func send(_ group: [ProposedWrite]) {
+        let isSmall = group.contains { $0.command.count <= Limits.lightRequestBytes && !$0.mayBeFiltered }
+        let began = MonotonicTime.now()
         loop.replica.propose(together: group.map(\.command)) { [self] results in
+            if isSmall {
+                loop.replica.noteWait(nanoseconds: MonotonicTime.now().nanoseconds(since: began), isWrite: true)
+            }
             loop.eventLoop.execute { [self] in
                 let applied = loop.store.applied
                 for (write, result) in zip(group, results) { answer(write, result, applied) }

@@ -42,12 +42,8 @@ final class Applier {
     var statuses: [(index: UInt32, status: IndexStatus)] = []
     /// Entries of indexes that this transaction has written or removed, besides those of `Command.indexStep`.
     var stagedEntries = 0
-    /// `Command.indexStep`s of this transaction. A group counts as `Limits.indexGroupWeight` at most.
+    /// The steps and hints of this transaction.
     private(set) var stagedSteps = 0
-    /// The steps of the group at hand, and the entries that they have not inserted yet. Only a further step of the same
-    /// index is applied before these are.
-    @exclusivity(unchecked) private var groupSteps: Int = 0
-    var gathered: GatheredEntries?
     /// The deciding fields of datasets that were written since the catalogue last changed.
     var deciding: [DatasetID: FieldMask] = [:]
     /// No stored change is older; nil if that is not known. It only saves looking.
@@ -89,19 +85,10 @@ final class Applier {
             if entry.time.minute != before.minute { try removeLeftovers(at: entry.time, &transaction) }
             time = entry.time
             outcomes.append(try apply(entry, &transaction))
-            if groupSteps > 0 { try endGroup(of: entry, before: entries.dropFirst(outcomes.count).first, &transaction) }
             state.position = LogPosition(index: entry.index, term: entry.term)
             state.time = entry.time
         }
         return outcomes
-    }
-
-    /// Ends a group of steps, unless the next entry continues it.
-    private func endGroup(of step: LogEntry, before next: LogEntry?, _ transaction: inout WriteTransaction) throws(StoreError) {
-        if let next, next.kind == step.kind, next.payload == step.payload, groupSteps < Limits.indexGroupSteps { return }
-        stagedSteps += min(groupSteps, Limits.indexGroupWeight)
-        groupSteps = 0
-        try insertGathered(&transaction)
     }
 
     /// Writes what was kept for the end of the transaction, and how far the log has been applied.
@@ -159,7 +146,12 @@ final class Applier {
             guard catalogue.level.knowsIndexes, recordsMax == nil || catalogue.level.knowsShortSteps else { throw .unknownCommand(entry.index) }
             try step(index: index, recordsMax: recordsMax.map(Int.init) ?? Limits.indexStepRecords, at: entry, &transaction)
             if catalogue.level.sweepsDeletedData { try step(sweep: index, at: entry, &transaction) }
-            groupSteps += 1
+            stagedSteps += 1
+            return .written(entry.index)
+        case let .indexHint(hint):
+            guard catalogue.level.knowsIndexHints else { throw .unknownCommand(entry.index) }
+            try follow(hint, &transaction)
+            stagedSteps += 1
             return .written(entry.index)
         case let .act(act, actor):
             guard catalogue.level.knowsStewardship else { throw .unknownCommand(entry.index) }

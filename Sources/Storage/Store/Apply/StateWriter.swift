@@ -8,6 +8,7 @@ import LMDB
 final class StateWriter: @unchecked Sendable {
     private let generation: Generation
     private let knownLevel: Level
+    let prefetch: HintPrefetch = HintPrefetch()
     private var applier: Applier
     private var transaction: WriteTransaction?
     /// What readers see: where an error leads back to.

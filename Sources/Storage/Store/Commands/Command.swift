@@ -30,6 +30,9 @@ package enum Command: Equatable, Sendable {
     /// From `Level.sweepsDeletedData` on the number may be that of a `Sweep`, which no index has.
     /// From `Level.knowsShortSteps` on, `recordsMax` can make a build's step shorter than `Limits.indexStepRecords`.
     case indexStep(index: UInt32, recordsMax: UInt8? = nil)
+    /// Indexes these records of a build, wherever its cursor is. The outcome is `written`. From
+    /// `Level.knowsIndexHints` on.
+    case indexHint(IndexHint)
     /// A verb of a steward or an administrator. The outcome is `catalogueChanged`. From `Level.knowsStewardship` on.
     case act(StewardCommand, actor: PrincipalID)
 
@@ -70,6 +73,7 @@ package enum Command: Equatable, Sendable {
     static let markKind: UInt8 = 8
     private static let gapsKind: UInt8 = 14
     static let indexStepKind: UInt8 = 9
+    static let indexHintKind: UInt8 = 15
     private static let actKind: UInt8 = 10
 
     /// Reads a command up to its body: its kind, and whose token it came by.
@@ -140,6 +144,9 @@ package enum Command: Equatable, Sendable {
             out.write(Self.indexStepKind)
             out.write(index)
             if let recordsMax { out.write(recordsMax) }
+        case let .indexHint(hint):
+            out.write(Self.indexHintKind)
+            hint.encode(into: &out)
         case let .act(act, actor):
             out.write(Self.actKind)
             out.write(actor.rawValue)
@@ -169,7 +176,7 @@ package enum Command: Equatable, Sendable {
         case let .openSession(principal): .session(principal)
         case let .catalogue(command): Self.isUrgent(command.change) ? .urgent : .patient
         case let .catalogueChanges(changes, _): changes.allSatisfy(Self.isUrgent) ? .urgent : .patient
-        case .genesis, .level: .patient
+        case .genesis, .level, .indexHint: .patient
         case .indexStep, .mark, .gaps: .urgent
         case let .act(act, _): act.isUrgent ? .urgent : .patient
         }
@@ -181,11 +188,16 @@ package enum Command: Equatable, Sendable {
     package static func operations(_ bytes: [UInt8]) -> Int {
         let count = try? bytes.reading { reader throws(DecodingError) -> Int in
             let kind = try readHead(&reader).kind
-            guard kind == writeKind else { return kind == indexStepKind ? Limits.indexStepRecords : 1 }
+            guard kind == writeKind else { return kind == indexStepKind || kind == indexHintKind ? Limits.indexStepRecords : 1 }
             _ = try WriteHeader(from: &reader)
             return Int(try reader.readUInt16())
         }
         return max(1, count ?? 1)
+    }
+
+    /// Whether the command is a write that erases a record.
+    package static func erases(_ bytes: [UInt8]) -> Bool {
+        EncodedWrite(bytes)?.operations.contains { $0.isErasure } ?? false
     }
 
     package init(decoding bytes: [UInt8]) throws(DecodingError) {
@@ -214,6 +226,7 @@ package enum Command: Equatable, Sendable {
             case Self.gapsKind: command = .gaps(try KnownGap.list(from: &reader))
             case Self.indexStepKind:
                 command = try .indexStep(index: reader.readUInt32(), recordsMax: reader.isAtEnd ? nil : reader.readUInt8())
+            case Self.indexHintKind: command = .indexHint(try IndexHint(from: &reader))
             case Self.actKind:
                 let actor = PrincipalID(try reader.readUInt32())
                 command = .act(try StewardCommand(from: &reader), actor: actor)

@@ -2,7 +2,7 @@ import Core
 import Records
 import Synchronization
 
-/// Which records the newest entries of the log touch, whether they are applied here or not: so that whoever holds a read lease can answer from a snapshot
+/// Which records the newest entries of the log touch, whether they are applied here or not: so that a query node can answer from a snapshot
 /// that lacks entries, as long as they are about something else.
 ///
 /// A sketch, which may take a record for touched that is not, and never the other way: a key has two of 262,144 slots, a dataset one of 256, and a slot holds
@@ -52,7 +52,7 @@ package final class TouchedRecords: @unchecked Sendable {
             // Sessions are shown to nobody.
             case Command.openSessionKind: _ = try reader.readUInt32()
             // A mark or a step of an index changes no record and no right.
-            case Command.markKind, Command.indexStepKind: return true
+            case Command.markKind, Command.indexStepKind, Command.indexHintKind: return true
             default: return false
             }
             return reader.isAtEnd

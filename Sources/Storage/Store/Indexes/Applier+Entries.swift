@@ -2,7 +2,7 @@ import Core
 import LMDB
 import Records
 
-/// Keeps the entries of the records that a batch writes, up to each index's cursor, and keeps unique columns unique.
+/// Keeps the entries of the records that a batch writes, as far as each index is built, and keeps unique columns unique.
 extension Applier {
     /// The first move that leaves a record with new unique values which another record has after the batch.
     ///
@@ -22,7 +22,7 @@ extension Applier {
             if !new.isEmpty { arriving.append((move, new)) }
             guard !old.isEmpty, move.key.count <= Limits.indexedKeyBytes else { continue }
             let position = try position(ofIndex: move.index, transaction)
-            if statuses[position].status.covers(keys.extracting(move.key)) { leaving[bytes[old], default: 0] += 1 }
+            if try hasOldEntry(move, keys: keys, at: position, transaction) { leaving[bytes[old], default: 0] += 1 }
         }
         for (move, unique) in arriving {
             guard taken.insert(bytes[unique]).inserted else { return move }
@@ -39,19 +39,32 @@ extension Applier {
         let bytes = entries.bytes
         for move in entries.moves {
             let position = try position(ofIndex: move.index, transaction)
-            guard statuses[position].status.covers(keys.extracting(move.key)) else { continue }
+            let isCovered = statuses[position].status.covers(keys.extracting(move.key))
+            guard isCovered || statuses[position].status.phase == .hinted else { continue }
             guard move.key.count <= Limits.indexedKeyBytes else {
                 // No such record is created while the index is there.
-                if move.new == nil { statuses[position].status.longKeys &-= 1 }
+                if move.new == nil, isCovered { statuses[position].status.longKeys &-= 1 }
                 continue
             }
-            if let old = move.old { try remove(old, in: bytes.span.bytes, fromIndexAt: position, &transaction) }
+            if let old = move.old, try hasOldEntry(move, keys: keys, at: position, transaction) {
+                try remove(old, in: bytes.span.bytes, fromIndexAt: position, &transaction)
+            }
             if let new = move.new { try insert(new, in: bytes.span.bytes, intoIndexAt: position, &transaction) }
             stagedEntries += (move.old == nil ? 0 : 1) + (move.new == nil ? 0 : 1)
         }
     }
 
     // MARK: One entry
+
+    /// Whether the index has the entry that the move replaces. Beyond the cursor only a lookup tells.
+    private func hasOldEntry(
+        _ move: PendingEntries.Move, keys: RawSpan, at position: Int, _ transaction: borrowing WriteTransaction
+    ) throws(StoreError) -> Bool {
+        if statuses[position].status.covers(keys.extracting(move.key)) { return true }
+        guard statuses[position].status.phase == .hinted, let old = move.old else { return false }
+        let bytes = entries.bytes
+        return try IndexEntries.contains(bytes.span.bytes.extracting(old.key), transaction, databases)
+    }
 
     /// - Parameter isAscending: the entry follows the one before closely, so the search begins at that one's leaf.
     func insert(

@@ -3,8 +3,8 @@ import Core
 import LMDB
 import Records
 
-/// Builds indexes and clears dropped ones, a step at a time. After every entry of the log, an index holds exactly the
-/// entries of the records up to its cursor, counting those in `gathered`.
+/// Builds indexes and clears dropped ones, a step at a time. After every entry of the log, an index holds the entries
+/// of the records up to its cursor. Once it is hinted it holds those of some later records too, and never any other.
 extension Applier {
     /// Entries that one step clears. They lie side by side, so they cost fewer pages than a step of a build.
     static let clearedEntries = 8 * Limits.indexStepRecords
@@ -19,11 +19,28 @@ extension Applier {
         switch statuses[position].status.phase {
         case .built: break
         case .dropped: try clear(at: position, &transaction)
-        case .building:
+        case .building, .hinted:
             guard let (dataset, definition) = catalogue.index(index) else { throw IndexKey.damage }
             _ = try build(definition, of: dataset, at: position, recordsMax: recordsMax, &transaction)
             if statuses[position].status.isBuilt { try retireIndexes(at: entry, &transaction) }
         }
+    }
+
+    /// `Command.indexHint`. Does nothing for an index that is built or gone, and passes over missing records.
+    func follow(_ hint: IndexHint, _ transaction: inout WriteTransaction) throws(StoreError) {
+        guard let (dataset, definition) = catalogue.index(hint.index) else { return }
+        let position = try position(ofIndex: hint.index, transaction)
+        guard !statuses[position].status.isBuilt else { return }
+        statuses[position].status.phase = .hinted
+        let layout = IndexKey(definition, dataset.schema)
+        let keys = hint.bytes
+        var found = FoundEntries()
+        for range in hint.keys {
+            let key = keys.span.bytes.extracting(range)
+            guard let record = try stored(RecordKey(dataset.id, key), dataset.id, transaction) else { continue }
+            found.add(layout, of: record, key: key)
+        }
+        try insert(found, at: position, ifAbsent: true, &transaction)
     }
 
     /// Drops the replaced indexes whose successors are built. That changes the catalogue, and so the policy index.
@@ -59,7 +76,6 @@ extension Applier {
                 statuses.append((index.id, IndexStatus()))
                 let most = min(rest, Limits.indexStepRecords)
                 rest -= try build(index, of: dataset, at: statuses.count - 1, recordsMax: most, &transaction)
-                try insertGathered(&transaction)
             }
         }
         stagedEntries += Self.declaredRecords - rest
@@ -71,13 +87,18 @@ extension Applier {
         _ transaction: inout WriteTransaction
     ) throws(StoreError) -> Int {
         var status = statuses[position].status
-        var found = gathered.take() ?? GatheredEntries(position: position)
-        invariant(found.position == position, "entries of two indexes are gathered")
+        let isHinted = status.phase == .hinted
+        // No record has two entries, so none lacks its own.
+        if isHinted, try status.entries + status.longKeys == records(of: dataset.id, transaction) {
+            statuses[position].status.phase = .built
+            statuses[position].status.cursor = []
+            return 0
+        }
+        var found = FoundEntries()
         let passed = try collect(IndexKey(index, dataset.schema), dataset.id, &status, recordsMax, &found, transaction)
         statuses[position].status = status
-        gathered = found
+        try insert(found, at: position, ifAbsent: isHinted, &transaction)
         guard status.isBuilt else { return passed }
-        try insertGathered(&transaction)
         // A damaged key may have misled the search for the cursor, or ended the dataset early.
         if try statuses[position].status.entries + status.longKeys != records(of: dataset.id, transaction) {
             let what = "the status of index \(index.id) does not fit the records of dataset \(dataset.id)"
@@ -86,18 +107,23 @@ extension Applier {
         return passed
     }
 
-    func insertGathered(_ transaction: inout WriteTransaction) throws(StoreError) {
-        guard let found = gathered.take() else { return }
-        let bytes = found.bytes
-        for entry in found.sorted() {
-            try insert(entry, in: bytes.span.bytes, intoIndexAt: found.position, isAscending: true, &transaction)
+    private func insert(
+        _ found: FoundEntries, at position: Int, ifAbsent: Bool, _ transaction: inout WriteTransaction
+    ) throws(StoreError) {
+        let bytes = found.keys.bytes
+        for entry in found.entries {
+            do throws(LMDBError) {
+                let key = bytes.span.bytes.extracting(entry.key)
+                if ifAbsent, try transaction.find(databases[.indexes], key) != nil { continue }
+            } catch { throw .environment(error) }
+            try insert(entry, in: bytes.span.bytes, intoIndexAt: position, isAscending: ifAbsent, &transaction)
         }
     }
 
     /// Makes the entries of the records after the cursor, and moves the cursor. Returns the number of these records.
     private func collect(
         _ layout: IndexKey, _ dataset: DatasetID, _ status: inout IndexStatus, _ recordsMax: Int,
-        _ found: inout GatheredEntries, _ transaction: borrowing WriteTransaction
+        _ found: inout FoundEntries, _ transaction: borrowing WriteTransaction
     ) throws(StoreError) -> Int {
         var (records, bytes) = (0, 0)
         let (prefix, first) = (Self.key(dataset, []), Self.key(dataset, status.cursor + [0]))
@@ -142,5 +168,15 @@ extension Applier {
         guard isLast else { return }
         guard statuses.remove(at: position).status.statistics == DatasetStatistics() else { throw IndexKey.damage }
         try delete(&transaction, databases.meta, IndexStatus.key(index))
+    }
+}
+
+/// The entries of one step or hint, which are made before any is inserted.
+private struct FoundEntries {
+    var keys: PendingEntries = PendingEntries()
+    var entries: [PendingEntries.Entry] = []
+
+    mutating func add(_ layout: IndexKey, of record: borrowing RecordView, key: RawSpan) {
+        entries.append(keys.append(layout, of: record, key: key))
     }
 }

@@ -4,7 +4,7 @@ import LMDB
 import Records
 
 /// Adds up each index anew and compares the sums with its status: from the stored entries, or from the records. Both
-/// together find entries that are altered, missing or stray, without a lookup.
+/// together find entries that are altered, missing or stray. Only beyond the cursor of a hinted build is any looked up.
 struct IndexAudit {
     private struct Index {
         let number: UInt32
@@ -68,19 +68,26 @@ struct IndexAudit {
     // MARK: From the records
 
     /// Takes a sound record. Costs a comparison for one of a dataset without indexes.
-    mutating func add(_ record: borrowing RecordView, key: RawSpan, of dataset: DatasetID) {
+    mutating func add(
+        _ record: borrowing RecordView, key: RawSpan, of dataset: DatasetID, _ transaction: borrowing ReadTransaction,
+        _ databases: Databases
+    ) {
         if dataset != self.dataset {
             positions = indexes.indices.filter { indexes[$0].dataset == dataset }
             self.dataset = dataset
         }
-        for position in positions where indexes[position].kept.covers(key) {
+        for position in positions {
+            let isCovered = indexes[position].kept.covers(key)
+            guard isCovered || indexes[position].kept.phase == .hinted else { continue }
             guard key.byteCount <= Limits.indexedKeyBytes else {
-                indexes[position].found.longKeys += 1
+                if isCovered { indexes[position].found.longKeys += 1 }
                 continue
             }
             bytes.removeAll(keepingCapacity: true)
             _ = indexes[position].layout?.appendEntry(of: record, key: key, to: &bytes)
             let entry = bytes
+            // Damage that a lookup meets is reported by the pass over the entries.
+            if !isCovered, (try? IndexEntries.contains(entry.span.bytes, transaction, databases)) != true { continue }
             indexes[position].found.statistics.add(IndexEntries.statistics(of: entry.span.bytes))
         }
     }

@@ -82,6 +82,17 @@ enum IndexEntries {
         return try backwards || hasLater && cursor.next()
     }
 
+    /// Whether the entry is stored. Like a walk, it verifies the entries on both sides.
+    static func contains(
+        _ key: RawSpan, _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
+    ) throws(StoreError) -> Bool {
+        do {
+            let cursor = try transaction.cursor(databases[.indexes])
+            guard try position(cursor, at: key, backwards: false) else { return false }
+            return cursor.key.order(key) == 0
+        } catch { throw failure(error) }
+    }
+
     /// How many entries begin with the prefix, counted up to `most`.
     static func count(
         beginningWith prefix: RawSpan, most: Int, _ transaction: borrowing WriteTransaction, _ databases: Databases

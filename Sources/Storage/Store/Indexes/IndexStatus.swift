@@ -5,7 +5,11 @@ import LMDB
 ///
 ///     meta   "index" | index u32  →  entries u64 | digest 16 | duplicates u64 | long keys u64 | phase u8 | cursor
 package struct IndexStatus: Equatable, Sendable {
-    enum Phase: UInt8 { case building, built, dropped }
+    enum Phase: UInt8 {
+        case building, built, dropped
+        /// Building, and some records beyond the cursor have their entries too (`IndexHint`).
+        case hinted
+    }
 
     /// The count and the digest of the entries.
     var statistics = DatasetStatistics()
@@ -14,7 +18,7 @@ package struct IndexStatus: Equatable, Sendable {
     /// Records up to the cursor that have no entry, since their keys are longer than `Limits.indexedKeyBytes`.
     package internal(set) var longKeys: UInt64 = 0
     var phase = Phase.building
-    /// The last key that the build has passed. Empty before the first, and in the other phases.
+    /// The last key that the build has passed. Empty before the first, and after the build.
     var cursor: [UInt8] = []
 
     package var entries: UInt64 { statistics.records }
@@ -23,7 +27,7 @@ package struct IndexStatus: Equatable, Sendable {
     /// Every record has its entry, so the index may answer queries.
     package var isUsable: Bool { isBuilt && longKeys == 0 }
 
-    /// Whether writes maintain the entry of this record.
+    /// Whether this record must have its entry.
     func covers(_ key: RawSpan) -> Bool { phase == .built || key.order(cursor.span.bytes) <= 0 }
 
     // MARK: Storage

@@ -18,15 +18,15 @@ extension ReadView {
         let all = try IndexStatus.readAll(reader.transaction, databases)
         if let dropped = all.first(where: { $0.status.phase == .dropped }) { return dropped.index }
         if let sweep = try nextSweep() { return sweep }
-        return isLowOnSpace ? nil : all.first { $0.status.phase == .building }?.index
+        return isLowOnSpace ? nil : all.first { !$0.status.isBuilt }?.index
     }
 
-    /// How many steps of this work are worth a group: those that a build needs at least, and one for other work.
-    package func groupSteps(of work: UInt32) throws(StoreError) -> Int {
-        guard let (dataset, index) = catalogue.index(work) else { return 1 }
+    /// Whether this work is a build that hints can speed up: more records lack their entries than one step indexes.
+    package func wantsHints(_ work: UInt32) throws(StoreError) -> Bool {
+        guard catalogue.level.knowsIndexHints, let (dataset, index) = catalogue.index(work) else { return false }
         let status = try status(of: index)
-        let left = Int(clamping: try figures(of: dataset.id).records) - Int(clamping: status.entries &+ status.longKeys)
-        return max(1, min(Limits.indexGroupSteps, left / Limits.indexStepRecords))
+        return try figures(of: dataset.id).records > status.entries &+ status.longKeys
+            &+ UInt64(Limits.indexStepRecords)
     }
 
     /// Estimates the bytes of the twin that level 4 will give the index, by the dataset's first records. Nil if it will

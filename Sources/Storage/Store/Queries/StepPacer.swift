@@ -1,7 +1,8 @@
 import Core
 import LMDB
 
-/// Keeps one event loop responsive while it reads from the disk: its views read ahead, and its long steps pause.
+/// Keeps one event loop responsive while it reads from the disk: its views read ahead, and its long steps pause. A scan
+/// of a dataset, which costs little to resume, also pauses for the sake of short requests.
 ///
 /// A paused step returns as if it had examined all that it may. Its request must resume it with the rest of that
 /// number before it answers. So an answer never ends after a few records, which would tell how many are hidden.
@@ -9,11 +10,16 @@ package final class StepPacer {
     /// How long a step runs on a cold loop before it pauses.
     private static let sliceMilliseconds: UInt64 = 5
 
+    /// How long a scan runs beside short requests before it pauses. A logged read passes the loop three times.
+    private static let sharedSliceNanoseconds: UInt64 = 500_000
+
+    /// Whether the loop has short requests too.
+    package var isShared: Bool = false
     let monitor: DiskMonitor
     private let clock: @Sendable () -> MonotonicTime
     private var isInStep: Bool = false
     /// Set at the step's first check, so that slow planning cannot use up every slice.
-    private var sliceEnd: MonotonicTime?
+    private var sliceStart: MonotonicTime?
     private var rest: Int?
 
     /// - Parameter reads: a counter of the pages that the loop has read from the disk, such as `readsOfThread`.
@@ -35,7 +41,7 @@ package final class StepPacer {
     package func poll() { monitor.poll(at: clock()) }
 
     /// Lets reads pause until `endStep`.
-    package func beginStep() { (isInStep, sliceEnd, rest) = (true, nil, nil) }
+    package func beginStep() { (isInStep, sliceStart, rest) = (true, nil, nil) }
 
     /// Returns what is left of the step's `examinedMax` if it has paused, otherwise nil.
     package func endStep() -> Int? {
@@ -43,16 +49,19 @@ package final class StepPacer {
         return rest.take()
     }
 
-    fileprivate func pauses(leaving left: Int) -> Bool {
+    fileprivate func pauses(leaving left: Int, isScan: Bool) -> Bool {
         guard isInStep, left > 0 else { return false }
         let now: MonotonicTime = clock()
-        if let sliceEnd {
-            guard now >= sliceEnd else { return false }
+        if let sliceStart, isScan, isShared {
+            guard now.nanoseconds(since: sliceStart) >= Self.sharedSliceNanoseconds else { return false }
+            rest = left
+        } else if let sliceStart {
+            guard now >= sliceStart.adding(milliseconds: Self.sliceMilliseconds) else { return false }
             // This step may be the first to meet the disk.
             monitor.sample(at: now)
             if monitor.isCold { rest = left }
         }
-        sliceEnd = now.adding(milliseconds: Self.sliceMilliseconds)
+        sliceStart = now
         return rest != nil
     }
 }
@@ -63,9 +72,13 @@ struct PauseCheck {
     static let interval: Int = 128
 
     private let pacer: StepPacer?
+    private let isScan: Bool
     private var untilNext: Int = PauseCheck.interval
 
-    init(_ view: borrowing ReadView) { pacer = view.reader.pacer }
+    init(_ view: borrowing ReadView, isScan: Bool = false) {
+        pacer = view.reader.pacer
+        self.isScan = isScan
+    }
 
     /// Whether the step must return now.
     ///
@@ -77,7 +90,7 @@ struct PauseCheck {
         untilNext &-= work
         guard untilNext <= 0 else { return false }
         untilNext = Self.interval
-        return pacer?.pauses(leaving: left) ?? false
+        return pacer?.pauses(leaving: left, isScan: isScan) ?? false
     }
 }
 

@@ -71,11 +71,17 @@ package struct CostModel: Sendable {
             guard let (dataset, index) = catalogue.index(number) else {
                 return SpaceCost(copiedBytes: Self.clearingBytes)
             }
-            let count: Int = Limits.indexStepRecords
-            let bytes: Int = count * (Self.entryBytes(index, dataset.schema) + Limits.indexedKeyBytes)
-            return SpaceCost(addedBytes: Self.fillFactor * bytes) + cost(in: indexes, touched: count, inserted: count)
+            return cost(ofEntries: Limits.indexStepRecords, in: index, dataset.schema)
+        case let .indexHint(hint):
+            guard let (dataset, index) = catalogue.index(hint.index) else { return SpaceCost() }
+            return cost(ofEntries: hint.keys.count, in: index, dataset.schema)
         default: return SpaceCost()
         }
+    }
+
+    private func cost(ofEntries count: Int, in index: IndexDefinition, _ schema: Schema) -> SpaceCost {
+        let bytes = count * (Self.entryBytes(index, schema) + Limits.indexedKeyBytes)
+        return SpaceCost(addedBytes: Self.fillFactor * bytes) + cost(in: indexes, touched: count, inserted: count)
     }
 
     /// Rows only shrink. A large one gets new overflow pages, or moves into its leaf, which may split.

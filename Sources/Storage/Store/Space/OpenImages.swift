@@ -1,3 +1,4 @@
+import Core
 import LMDB
 import Synchronization
 
@@ -14,7 +15,7 @@ final class OpenImages: Sendable {
     }
 
     /// More steps than are in flight when a member holds them back.
-    private static let pacedStepsMax: Int = 16
+    private static let pacedStepsMax: Int = 4 * Limits.indexRoundSteps
 
     private let images = Mutex<[Image]>([])
     /// The size of a rewrite's copy, until that is in force or removed.

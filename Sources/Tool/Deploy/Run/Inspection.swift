@@ -252,7 +252,7 @@ extension ClusterStatus {
 }
 
 extension ClusterStatus.Node {
-    var works: Bool { answer?.isSound == true && answer?.knowsLeader == true }
+    var works: Bool { answer?.isSound == true && answer?.knowsLeader == true && replica?.hungSyncMilliseconds == nil }
 }
 
 extension ArchiveStatus {

@@ -67,15 +67,20 @@ package struct BackupDownload: ~Copyable {
     package func run(_ backup: BegunBackup, freeSpace: () -> Bool = { false }, progress: (Int) -> Void) async throws(CommandError) -> Outcome {
         do throws(CommandError) {
             let outcome = try await pieces(of: backup.start.backup, from: backup.client, freeSpace, progress)
-            if fsync(file) == 0 { return outcome }
-            // A sync that has failed may have dropped the bytes, so the room is for the next run.
-            let error = FileError(operation: "sync", path: part, code: errno)
-            if error.isDiskFull { _ = freeSpace() }
-            throw Self.failure(error)
+            try sync(freeSpace)
+            return outcome
         } catch {
             discard()
             throw error
         }
+    }
+
+    private func sync(_ freeSpace: () -> Bool) throws(CommandError) {
+        if fsync(file) == 0 { return }
+        // A sync that has failed may have dropped the bytes, so the room is for the next run.
+        let error = FileError(operation: "sync", path: part, code: errno)
+        if error.isDiskFull { _ = freeSpace() }
+        throw Self.failure(error)
     }
 
     /// Removes what was written.
@@ -105,6 +110,9 @@ package struct BackupDownload: ~Copyable {
                 // An attempt before may have written a part of the piece.
                 guard lseek(file, off_t(bytes), SEEK_SET) >= 0 else { throw FileError(operation: "write", path: part, code: errno) }
                 try FileAccess.writeAll(reply.attachment, to: file, path: part)
+            }
+            if Int(bytes) % Limits.unsyncedOutputBytes + reply.attachment.count >= Limits.unsyncedOutputBytes {
+                try sync(freeSpace)
             }
             hash.update(reply.attachment)
             bytes += UInt64(reply.attachment.count)

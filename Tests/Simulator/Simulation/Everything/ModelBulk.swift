@@ -12,6 +12,10 @@ struct ModelBulk {
         /// The last key that its build has passed.
         var cursor: String = ""
         var isBuilt: Bool = false
+        /// The keys that were hinted, or got a name since the first hint; nil before that.
+        var ahead: Set<String>?
+
+        func has(_ key: String) -> Bool { isBuilt || key <= cursor || ahead?.contains(key) == true }
 
         var isUnique: Bool { definition["unique"] != nil }
     }
@@ -40,6 +44,13 @@ struct ModelBulk {
         if let index = replaced, index.number == number { replaced = advanced(index, by: records) }
         if let index = listed, index.number == number { listed = advanced(index, by: records) }
         return listed?.isBuilt == true && replaced.take() != nil
+    }
+
+    /// Indexes the records of a hint.
+    mutating func follow(_ hint: IndexHint) {
+        let keys = Set(hint.copiedKeys.map { String(decoding: $0, as: UTF8.self) })
+        if let index = listed, index.number == hint.index { listed?.ahead = keys.union(index.ahead ?? []) }
+        if let index = replaced, index.number == hint.index { replaced?.ahead = keys.union(index.ahead ?? []) }
     }
 
     /// Moves each cursor from a deleted key to the last one before it.
@@ -74,7 +85,7 @@ struct ModelBulk {
         var next: Index = index
         let rest: [String] = names.keys.filter { $0 > index.cursor }.sorted()
         next.cursor = rest.prefix(records).last ?? index.cursor
-        next.isBuilt = rest.count <= records
+        next.isBuilt = rest.count <= records || rest.allSatisfy(index.has)
         return next
     }
 
@@ -83,7 +94,7 @@ struct ModelBulk {
         guard let index, index.isUnique, let name = operation.value(of: Policy.name),
             name != names[String(decoding: operation.key, as: UTF8.self)]
         else { return false }
-        return names.contains { $0.value == name && (index.isBuilt || $0.key <= index.cursor) }
+        return names.contains { $0.value == name && index.has($0.key) }
     }
 
     /// Applies one put or deletion, or puts without names. Returns false for a duplicate.
@@ -92,6 +103,10 @@ struct ModelBulk {
         for operation in operations {
             let name: Value = operation.value(of: Policy.name) ?? .null
             let key: String = String(decoding: operation.key, as: UTF8.self)
+            if names[key] != name {
+                listed?.ahead?.insert(key)
+                replaced?.ahead?.insert(key)
+            }
             names[key] = operation.kind == .delete ? nil : name
             writes[key] = operation.kind == .delete ? nil : (schemaVersion, entry.index, entry.time)
         }

@@ -71,11 +71,22 @@ enum StewardsWorkload {
         case 0...5: decision(model.policy, now: model.applied.time.milliseconds, &dice)
         case 6...7: mark(model.usage, charging: "g0", &dice)
         case 8...9: indexes(&dice)
+        case 10 where work != nil && dice.permille(500): work.map { hint($0, &dice) }
         case 10:
             work != nil && dice.permille(400) ? work.map { .indexStep(index: $0, recordsMax: 50) } : bulkWrite(&dice)
         case 11...12: work != nil && dice.permille(400) ? work.map { .indexStep(index: $0) } : bulkWrite(&dice)
         default: nil
         }
+    }
+
+    /// Names some records around the end of a build's first step, and some that do not exist.
+    private static func hint(_ index: UInt32, _ dice: inout Dice) -> Command {
+        var hint = IndexHint(index: index)
+        for _ in 0..<dice.below(20) {
+            let key = Array("\(1_500 + dice.below(100))".utf8)
+            hint.append(key.span.bytes)
+        }
+        return .indexHint(hint)
     }
 
     // MARK: Acts

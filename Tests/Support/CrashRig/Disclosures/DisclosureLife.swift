@@ -9,6 +9,8 @@ final class DisclosureLife: Sendable {
     static let folder = "/node/disclosures"
 
     let disk: SharedDisk
+    /// The process whose files have journals.
+    private let journaling: String = "a"
     let marks = Mutex<[DisclosureMark]>([])
     /// What the log has reported as broken, and the marks that the cluster has refused.
     let complaints = Mutex<[String]>([])
@@ -21,7 +23,13 @@ final class DisclosureLife: Sendable {
     ///
     /// - Returns: the keys whose lines were confirmed.
     func live(_ name: String, _ random: inout SeededRandom) -> [String] {
-        let log = open { ($0.fileBytesMax, $0.markSumsMax) = (1_500, 3) }
+        let log = open { options in
+            (options.fileBytesMax, options.markSumsMax) = (1_500, 3)
+            guard name == journaling else { return }
+            // It is full after two or three lines.
+            (options.fileBytesMax, options.journalBytes, options.batchesBeforeJournal) = (3_500, 1_600, 1)
+            options.allowsJournal = { true }
+        }
         defer { log.stop() }
         var confirmed: [String] = []
         let (periodEnd, dayEnd) = (Int(random.next() % 3), 3 + Int(random.next() % 2))

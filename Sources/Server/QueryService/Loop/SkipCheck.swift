@@ -4,15 +4,14 @@ import Reads
 import Replica
 import Store
 
-/// What a read lease allows while writes arrive: requests about records that nothing on its way touches are answered at
-/// once, the others wait for a barrier.
-struct LeaseCheck {
-    private let scope: LeaseScope
+/// Decides whether a request may skip the entries that its snapshot lacks, in either read mode. It may if none of them
+/// can change its answer.
+struct SkipCheck {
+    private let scope: ReadScope
     private let loop: LoopContext
 
-    init(_ scope: LeaseScope, _ loop: LoopContext) { (self.scope, self.loop) = (scope, loop) }
+    init(_ scope: ReadScope, _ loop: LoopContext) { (self.scope, self.loop) = (scope, loop) }
 
-    /// Whether the request may be answered from the snapshot by a lease. What else it asks for waits for a barrier.
     func permits(_ item: WorkItem, _ view: borrowing ReadView) -> Bool {
         if scope.isWhole { return true }
         let request = item.request
@@ -20,13 +19,13 @@ struct LeaseCheck {
         // Each GET is checked when it is answered.
         case .gets: return true
         case let .multiGet(message):
-            let dataset = message.head.dataset
+            guard let plan = plan(request.caller, item.connection, message.head.dataset, view) else { return false }
             let bytes = message.bytes
             var keys = message.keys
             while let key = keys.next() {
-                guard scope.permits(dataset, bytes.span.bytes.extracting(key)) else { return false }
+                guard permits(bytes.span.bytes.extracting(key), by: plan) else { return false }
             }
-            return holds(request.caller, item.connection, dataset, view)
+            return message.count > 0
         case let .count(message): return permits(message.preamble.dataset, item, view)
         case let .countStep(state): return permits(state.message.preamble.dataset, item, view)
         case let .scan(scan), let .lookup(scan): return permits(scan.message.preamble.dataset, item, view)
@@ -35,33 +34,42 @@ struct LeaseCheck {
             // One that has ended meanwhile asks for nothing any more.
             guard let scan = item.connection.scans[request.stream] else { return true }
             return permits(scan.message.preamble.dataset, item, view)
-        // These are rare, so they can wait for a barrier.
+        // These are rare, so they can wait.
         case .bind, .describe, .write, .openSession, .steward: return false
         }
     }
 
     func permits(
         _ get: GetBatch.Get, _ key: RawSpan, from connection: ClientConnection, _ view: borrowing ReadView
-    ) -> Bool { scope.permits(get.dataset, key) && holds(get.caller, connection, get.dataset, view) }
-
-    private func permits(_ dataset: DatasetID, _ item: WorkItem, _ view: borrowing ReadView) -> Bool {
-        scope.permits(dataset) && holds(item.request.caller, item.connection, dataset, view)
+    ) -> Bool {
+        guard let plan = plan(get.caller, connection, get.dataset, view) else { return false }
+        return permits(key, by: plan)
     }
 
-    /// Whether the right that is found in the snapshot is the one by the time of the newest entry too: terms begin and
-    /// end between the two.
-    private func holds(
+    /// A wait for one key would tell that a hidden record is being written.
+    private func permits(_ key: RawSpan, by plan: AccessPlan) -> Bool {
+        plan.showsEveryKey ? scope.permits(plan.dataset, key) : scope.permits(plan.dataset)
+    }
+
+    private func permits(_ dataset: DatasetID, _ item: WorkItem, _ view: borrowing ReadView) -> Bool {
+        scope.permits(dataset) && plan(item.request.caller, item.connection, dataset, view) != nil
+    }
+
+    /// The caller's rights, if neither the time of the newest entry nor a step of an index changes them. Nil for a
+    /// caller without any, who so waits alike for every dataset, known or not.
+    private func plan(
         _ caller: Caller, _ connection: ClientConnection, _ dataset: DatasetID, _ view: borrowing ReadView
-    ) -> Bool {
+    ) -> AccessPlan? {
         let (time, policyIndex) = (view.state.time, view.state.policyIndex)
         let newest = scope.time ?? time
-        if newest == time { return true }
-        // An unknown caller stays unknown: while a change of the catalogue is in flight, a lease permits nothing.
         guard let principal = caller.principal ?? connection.identity.party(of: caller.handle, view).principal else {
-            return true
+            return nil
         }
-        let last = loop.plans.lastPlan(principal: principal, dataset: dataset, policyIndex: policyIndex, at: time)
-        return (last ?? loop.plans.plan(principal: principal, dataset: dataset, in: view.catalogue, at: time))?.holds(
-            policyIndex: policyIndex, at: newest) ?? false
+        var found = loop.plans.keptPlan(principal: principal, dataset: dataset)
+        if found?.holds(policyIndex: policyIndex, at: time) != true {
+            found = loop.plans.plan(principal: principal, dataset: dataset, in: view.catalogue, at: time)
+        }
+        guard let plan = found, !plan.actions.isEmpty, !plan.hasReplacedIndex else { return nil }
+        return plan.holds(policyIndex: policyIndex, at: newest) ? plan : nil
     }
 }

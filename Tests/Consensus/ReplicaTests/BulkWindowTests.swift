@@ -1,0 +1,38 @@
+import Core
+import Testing
+
+@testable import Replica
+
+/// The window for bulk work follows the waits of small requests.
+@Suite struct BulkWindowTests {
+    /// The window after many periods, in which each step in flight makes a read wait so long.
+    private func settled(stepMicroseconds: Int, quorumMicroseconds: Int = 0) -> Int {
+        var window = BulkWindow()
+        for _ in 0..<30 {
+            window.reads.add(microseconds: quorumMicroseconds + stepMicroseconds * window.bytes / BulkWindow.stepBytes)
+            _ = window.adjust(hasReaders: true, quorumMicroseconds: quorumMicroseconds)
+        }
+        return window.bytes / BulkWindow.stepBytes
+    }
+
+    @Test func itHoldsWhatIsAppliedWithinTheToleratedWait() {
+        #expect((3...4).contains(settled(stepMicroseconds: BulkWindow.readMicroseconds / 4)))
+        #expect(settled(stepMicroseconds: 1) == BulkWindow.sharedBytes / BulkWindow.stepBytes)
+        #expect(settled(stepMicroseconds: 10_000_000) == 1, "a job always goes on")
+    }
+
+    @Test func slowCommitsDoNotNarrowIt() {
+        #expect(settled(stepMicroseconds: 1, quorumMicroseconds: 300_000) == settled(stepMicroseconds: 1))
+    }
+
+    @Test func itIsWideWithoutClientsUntilTheFirstReturns() {
+        var window = BulkWindow()
+        window.writes.add(microseconds: 2 * BulkWindow.writeMicroseconds)
+        _ = window.adjust(hasReaders: false, quorumMicroseconds: 0)
+        #expect(window.bytes == BulkWindow.sharedBytes / 2)
+        for _ in 0..<BulkWindow.quietPeriodsMin { _ = window.adjust(hasReaders: false, quorumMicroseconds: 0) }
+        #expect(window.bytes == BulkWindow.wideBytes)
+        _ = window.adjust(hasReaders: true, quorumMicroseconds: 0)
+        #expect(window.bytes == BulkWindow.sharedBytes)
+    }
+}
