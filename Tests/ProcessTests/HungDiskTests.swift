@@ -73,6 +73,21 @@ extension ProcessTests {
         try nodes.expectService("third")
     }
 
+    @Test func theIndexesAreNotListedByANodeWithAHungDisk() async throws {
+        let nodes = try HangingCluster()
+        defer { nodes.end() }
+        try nodes.hang("n1")
+        try await wait(for: "another leader", seconds: 60) { try !["", "n1"].contains(nodes.leader()) }
+        try nodes.expectService("second")
+        let file = nodes.cluster.folder + "/index.yaml"
+        try Files.write("{kind: dataset, code: d, indexes: [{fields: [name]}]}", to: file)
+        // A storage node shows what it has applied within a second.
+        try await wait(for: "the index", seconds: 60) {
+            _ = try nodes.cluster.run(["apply", "-f", file])
+            return try nodes.cluster.run(["index", "list", "d", "-o", "csv"]).output.contains(",ready")
+        }
+    }
+
     @Test func aLeaderWithAHungDiskHandsOverAndTwoHungDisksFailHealth() async throws {
         let nodes = try HangingCluster()
         defer { nodes.end() }

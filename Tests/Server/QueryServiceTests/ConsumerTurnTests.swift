@@ -1,5 +1,6 @@
 import Core
 import TestSupport
+import TestTLS
 import Testing
 import Wire
 

@@ -3,6 +3,7 @@ import Records
 import Replica
 import Store
 import TestSupport
+import TestTLS
 import Testing
 import Wire
 

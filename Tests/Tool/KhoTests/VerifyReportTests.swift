@@ -75,6 +75,7 @@ import Testing
     @Test func aNodeThatDoesNotAnswerIsNotSound() {
         let report = Self.report(["aa", "aa"], [Self.rescan(), nil])
         #expect(report.findings == ["n2  it did not answer"])
+        #expect(report.verdict == "not every node answers")
         #expect(report.report.body["rescans"]?.array?[1]["state"] == "silent")
     }
 

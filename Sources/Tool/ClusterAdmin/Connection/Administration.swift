@@ -83,6 +83,7 @@ package struct Administration: Sendable {
     /// What every member answers alike, once it has applied the whole log.
     private static let catalogueMethods: [AdminMethod] = [
         .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .stewardship, .accessExplain, .tokenCheck,
+        .indexList, .indexExplain,
     ]
 
     /// Whether the node takes more than a second to catch up. After a large import, a storage node can take minutes.

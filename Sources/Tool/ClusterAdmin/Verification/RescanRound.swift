@@ -48,6 +48,9 @@ package struct RescanRound: Sendable {
     /// The nodes whose stored records are not what they wrote, or whose rescan failed.
     var unsound: [(node: String, damage: [String])] { nodes.filter { !isSound($0) }.map { ($0, damage(of: $0)) } }
 
+    /// The nodes that have not answered, which says nothing of their records.
+    var silent: [String] { nodes.filter { answers[$0] == nil } }
+
     /// The digest of the keys and values of a dataset, if a node has read it when it had this stored digest.
     func content(of dataset: Digests.Dataset) -> String? {
         let read = nodes.flatMap { answers[$0]?.result?.datasets ?? [] }

@@ -84,7 +84,9 @@ package struct VerifyReport: Sendable {
         var parts: [String] = []
         if count > 0 { parts.append("\(ClusterStatus.counted(count, "dataset")) \(count == 1 ? "differs" : "differ") between nodes") }
         if count == 0, !otherStates.isEmpty { parts.append("the state differs between nodes") }
-        let damaged = (rescans?.unsound ?? []).map(\.node)
+        let silent = rescans?.silent ?? []
+        if !silent.isEmpty { parts.append("not every node answers") }
+        let damaged = (rescans?.unsound ?? []).map(\.node).filter { !silent.contains($0) }
         if !damaged.isEmpty { parts.append("the stored records of \(damaged.joined(separator: ", ")) are damaged") }
         return parts.joined(separator: "; ")
     }

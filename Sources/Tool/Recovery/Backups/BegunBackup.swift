@@ -26,7 +26,8 @@ package struct BegunBackup {
 
     /// Why no backup begins. A node keeps the backup of a killed command for 30 s, since its client may connect again.
     static func failure(_ error: KhoError, node: String) -> CommandError {
-        var failure = CommandError(error, target: .verbatim(node))
+        // Whatever the node has begun, no file was written.
+        var failure = CommandError(error == .outcomeUnknown ? .timedOut : error, target: .verbatim(node))
         if case .node(let wire) = error, wire.code == .throttled {
             failure.remedy = "repeat the command when that backup has ended; if it was killed, that takes up to 30 s"
         }
