@@ -21,7 +21,7 @@ from pathlib import Path
 from local_cluster import ROOT, WAIT_SECONDS_MAX, Failure
 from local_postgres import PROGRAMS, LocalPostgres
 
-WRITES_PER_SECOND, CONNECT_SECONDS = 10, 1.5
+WRITES_PER_SECOND, CONNECT_SECONDS = 10, 3
 NICE = ["nice", "-n", "-10"]
 # The p99 in milliseconds, of "lookups" and of "writes". It is there when the traffic has ended.
 Latencies = dict[str, float]

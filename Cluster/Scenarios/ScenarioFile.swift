@@ -6,7 +6,7 @@ extension Scenario {
         "name", "about", "seconds", "storage", "also_five", "query", "network", "disk", "read_mode", "workload.clients", "workload.keys", "workload.operations_per_key",
         "workload.pause_milliseconds", "workload.value_bytes", "workload.long_texts", "workload.import_records", "mix.kinds", "mix.every_milliseconds",
         "mix.lasts_milliseconds", "mix.together", "bounds.leader_within_milliseconds", "bounds.leader_memory", "bounds.leader_log",
-        "bounds.leader_segments", "bounds.leader_state", "bounds.caught_up_within_milliseconds", "log_faults", "copies",
+        "bounds.leader_segments", "bounds.leader_state", "bounds.call_within_milliseconds", "bounds.caught_up_within_milliseconds", "log_faults", "copies",
         "index.records", "index.unique", "year.citizens", "year.release",
     ] + CallKind.allCases.map { "weights.\($0.rawValue)" }
     private static let faultKeys = ["kind", "target", "first_milliseconds", "every_milliseconds", "lasts_milliseconds", "amount"]
