@@ -59,6 +59,8 @@ package struct QuerySettings: Sendable {
     package var memberTerms: MemberTermsSource = { _ in [] }
     /// Replaces the cluster's window for large writes.
     var bulkWindowBytes: Int?
+    /// The nanoseconds for which the calling thread has waited for a processor.
+    var processorWait: @Sendable () -> Int? = ProcessorWaits.ofThisThread
 
     package init(node: String, version: String, clusterName: String, clusterID: ClusterID) {
         self.node = node

@@ -21,6 +21,19 @@ import Testing
         #expect(settled(stepMicroseconds: 10_000_000) == 1, "a job always goes on")
     }
 
+    @Test func readsThatWaitForAProcessorNarrowItBelowAStep() {
+        var window = BulkWindow()
+        for (factor, bytes) in [
+            (1, BulkWindow.sharedBytes), (2, BulkWindow.narrowestBytes), (0, BulkWindow.sharedBytes),
+        ] {
+            for _ in 0..<20 {
+                window.delayedReads = factor * BulkWindow.delayedReadsMax
+                _ = window.adjust(hasReaders: true, quorumMicroseconds: 0)
+            }
+            #expect(window.bytes == bytes)
+        }
+    }
+
     @Test func slowCommitsDoNotNarrowIt() {
         #expect(settled(stepMicroseconds: 1, quorumMicroseconds: 300_000) == settled(stepMicroseconds: 1))
     }

@@ -2,6 +2,7 @@ import Core
 import KhoClient
 @testable import QueryService
 import Records
+import Replica
 import Store
 import TestSupport
 import TestTLS
@@ -86,7 +87,7 @@ import Wire
     @Test func eachAnswerMakesRoomInTheWindow() async throws {
         let clock = TestClock()
         let world = try await World {
-            $0.bulkWindowBytes = 12 * Limits.lightRequestBytes
+            $0.bulkWindowBytes = BulkWindow.stepBytes
             clock.set(&$0)
         }
         let houses = try world.dataset("houses")
@@ -98,11 +99,37 @@ import Wire
             try client.send(Write(large(number, houses), preamble: preamble, session: .none, sequence: 0), UInt32(11 + number))
         }
         while await world.server.load().requestsUnderWay < 20 { try await Task.sleep(for: .milliseconds(1)) }
-        #expect(await world.server.load().requestsKeptBack == 17)
+        #expect(await world.server.load().requestsKeptBack == 16)
         world.partners.hold(false)
         for number in 0..<20 { #expect(try await client.answer(UInt32(11 + number)).opcode == Opcode.written.rawValue) }
         client.close()
         await world.stop()
+    }
+
+    @Test func aWindowBelowAStepLeavesAGapAfterEachAnswer() async throws {
+        let clock = TestClock()
+        let world = try await World {
+            $0.bulkWindowBytes = BulkWindow.narrowestBytes
+            clock.set(&$0)
+        }
+        let client = try await RawClient(world, as: "own")
+        try await deliver(3, client, try world.dataset("houses"))
+        for number in 0..<3 {
+            #expect(try await client.answer(UInt32(11 + number)).opcode == Opcode.written.rawValue)
+            #expect(await world.server.load().requestsKeptBack == 2 - number)
+            clock.advance(milliseconds: 16)
+        }
+        client.close()
+        await world.stop()
+    }
+
+    @Test func readsCountAsDelayedByTheShareOfTimeWithoutAProcessor() {
+        var waits = ProcessorWaits()
+        let delayed = [(100, 0), (500, 25), (501, 50), (900, 125)].enumerated().map { turn, totals in
+            let now = MonotonicTime(nanoseconds: UInt64(turn) * 100_000_000)
+            return waits.sample(at: now, reads: totals.0) { totals.1 * 1_000_000 }
+        }
+        #expect(delayed == [0, 100, 0, 200])
     }
 
     @Test func whereNobodyWaitsNothingIsHeld() async throws {

@@ -16,5 +16,7 @@ final class TestClock: Sendable {
     func set(_ settings: inout QuerySettings) {
         settings.clock = { [self] in began.adding(milliseconds: ahead.load(ordering: .sequentiallyConsistent)) }
         settings.wallClock = { [self] in wallMilliseconds }
+        // A gap between large writes would never end.
+        settings.processorWait = { nil }
     }
 }

@@ -36,6 +36,8 @@ final class BulkBudget: Sendable {
         }
     }
 
+    func noteDelayed(reads: Int) { state.withLock { $0.window.delayedReads += reads } }
+
     /// Ends a period of a query node, and returns its own window.
     func adjust(hasReaders: Bool, quorumMilliseconds: Int64) -> Int {
         state.withLock {
@@ -66,4 +68,7 @@ extension Replica {
     package func noteWait(nanoseconds: UInt64, isWrite: Bool) {
         context.bulk.noteWait(microseconds: Int(nanoseconds / 1_000), isWrite: isWrite)
     }
+
+    /// Notes reads that have waited for a processor.
+    package func noteDelayed(reads: Int) { context.bulk.noteDelayed(reads: reads) }
 }

@@ -103,10 +103,10 @@ struct VitalsMonitor {
                 let hadReaders = exchange(&hasReaders, with: false)
                 ownWindowBytes = context.bulk.adjust(hasReaders: hadReaders, quorumMilliseconds: delay)
             }
+            let widest = isCheckpointBehind && context.options.isWaitedFor ? BulkWindow.stepBytes : .max
             report(
                 to: membership, isAvailable: isFit && impairment == nil && service?.takesClients != false,
-                windowBytes: isCheckpointBehind && context.options.isWaitedFor ? BulkWindow.stepBytes : ownWindowBytes,
-                at: now)
+                windowBytes: min(ownWindowBytes, widest), at: now)
         }
         let windows = judge.peers.filter { $0.isFresh(at: now) }.compactMap(\.report.windowBytes)
         context.bulk.publish(windowBytes: min(ownWindowBytes, Int(windows.min() ?? .max)))

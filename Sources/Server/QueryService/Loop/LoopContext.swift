@@ -35,6 +35,7 @@ final class LoopContext: @unchecked Sendable {
     /// Whether the last long step has paused.
     private(set) var hasPaused: Bool = false
     private var sharedUntil: MonotonicTime = MonotonicTime(nanoseconds: 0)
+    @exclusivity(unchecked) private var processorWaits: ProcessorWaits = ProcessorWaits()
 
     init(
         eventLoop: any EventLoop, replica: Replica, store: StateStore, settings: QuerySettings, gate: DisclosureGate,
@@ -61,6 +62,10 @@ final class LoopContext: @unchecked Sendable {
         turnMetrics.turns += 1
         isOutOfService = replica.isDamaged
         pacer?.poll()
+        guard now >= processorWaits.due else { return }
+        let reads = requestMetrics.successes(.get) + requestMetrics.successes(.scan)
+        replica.noteDelayed(
+            reads: processorWaits.sample(at: now, reads: reads, waitedNanoseconds: settings.processorWait))
     }
 
     /// While the log's time lags, has the plans go by the voters' time too, rounded up so that they last for a second.

@@ -1,5 +1,6 @@
 import Core
 import NIOCore
+import Replica
 import Wire
 
 /// Holds the large writes of one event loop while those in flight fill the cluster's window for bulk work. Each costs
@@ -26,6 +27,7 @@ final class LargeWriteQueue {
     private var begun: [ObjectIdentifier: [UInt32: Int]] = [:]
     private var begunBytes: Int = 0
     private var lastBegin: MonotonicTime?
+    private var lastBytes: Int = 0
     private var isPollScheduled: Bool = false
 
     init(_ loop: LoopContext, _ handler: WriteHandler) {
@@ -64,17 +66,26 @@ final class LargeWriteQueue {
 
     /// A client with one write at a time does not wait for another's import.
     private func isFirst(of connection: ClientConnection) -> Bool {
-        begun[ObjectIdentifier(connection)]?.isEmpty != false && windowBytes > 0
+        begun[ObjectIdentifier(connection)]?.isEmpty != false && windowBytes >= BulkWindow.stepBytes
             && !held.contains { $0.connection === connection }
+    }
+
+    /// The time from the last write's beginning to the next one's.
+    private var gapNanoseconds: UInt64 {
+        let window = windowBytes
+        guard begunBytes < window else { return .max }
+        guard window < BulkWindow.stepBytes else { return 0 }
+        return UInt64(lastBytes * 1_000_000_000 / (window * (1 << 20) / BulkWindow.narrowestBytes))
     }
 
     private func admits() -> Bool {
         let now = loop.settings.clock()
-        guard begunBytes >= windowBytes, let last = lastBegin else {
+        let gap = gapNanoseconds
+        guard gap > 0, let last = lastBegin else {
             lastBegin = now
             return true
         }
-        let due = last.adding(nanoseconds: Self.waitNanosecondsMax / UInt64(max(1, held.count)))
+        let due = last.adding(nanoseconds: min(gap, Self.waitNanosecondsMax / UInt64(max(1, held.count))))
         guard due <= now else { return false }
         // Gaps that are shorter than the poll's interval add up.
         lastBegin = now.nanoseconds(since: due) <= 2 * Self.pollInterval.nanoseconds ? due : now
@@ -86,6 +97,7 @@ final class LargeWriteQueue {
     {
         begun[ObjectIdentifier(connection), default: [:]][stream] = body.byteCount
         begunBytes += body.byteCount
+        lastBytes = body.byteCount
         try handler.begin(opcode, stream: stream, body: body, from: connection)
     }
 

@@ -24,6 +24,9 @@ extension StoreHistory {
             }
             guard let index else { throw failure("no index needs a step") }
             try apply(.indexStep(index: index))
+            var hint = IndexHint(index: index)
+            for key in ["u99", "u590", "absent"].map({ Array($0.utf8) }) { hint.append(key.span.bytes) }
+            try apply(.indexHint(hint))
         case 5, 35, 65, 95:
             guard case .rejected(let rejection)? = try write([Self.claim("u\(turn)", dataset)]),
                 rejection.reason == .duplicate
