@@ -83,27 +83,21 @@ struct ExtensionForm: Form {
         answers.set(.also, names: chosen.dropFirst().map(\.code))
     }
 
+    private func sentence(_ warning: ExtensionWarning) -> String {
+        switch warning {
+        case .distantEnd: say("That is more than ten years from now. Check the year.")
+        case .revives(let ended):
+            say("The agreement with \(words.consumer(ended)) has ended, and will give access again.")
+        case .addsUp(let other):
+            say("\(words.consumer(other)) also has the later agreement \(other.code). Their rights add up.")
+        }
+    }
+
     func check(_ answers: Answers, preview: Document) async -> Check {
         let chosen = chosen(in: answers.data)
         let last = Typed.day(answers.data["until"]).map { words.day($0) } ?? ""
-        var parts: [HTML] = []
-        if let day = Typed.day(answers.data["until"]), day.rawValue > visit.today.rawValue + 3_653 {
-            parts.append(Markup.warning(say("That is more than ten years from now. Check the year.")))
-        }
-        for agreement in chosen where agreement.term == .past && agreement.state == .approved {
-            let consumer = words.consumer(agreement)
-            parts.append(Markup.warning(say("The agreement with \(consumer) has ended, and will give access again.")))
-        }
-        // An agreement that a narrower one has replaced would bring its wider terms back.
-        for agreement in chosen {
-            let others = all.filter { $0.consumerAgency == agreement.consumerAgency && $0.code != agreement.code }
-                .filter { $0.system == nil || agreement.system == nil || $0.system == agreement.system }
-            guard let other = others.first(where: { $0.state == .approved && $0.until ?? .max > agreement.until ?? 0 })
-            else { continue }
-            let consumer = words.consumer(other)
-            parts.append(
-                Markup.warning(say("\(consumer) also has the later agreement \(other.code). Their rights add up.")))
-        }
+        let days = (Typed.day(answers.data["until"]) ?? visit.today).rawValue - visit.today.rawValue
+        var parts = ExtensionWarning.all(of: chosen, among: all, days: days).map { Markup.warning(sentence($0)) }
         parts += [AgreementList(visit: visit).table(chosen), Markup.quotation(answers.reason, headed: say("Reason"))]
         let effect = say("Agreements that will last until \(last), on the same terms as before: \(chosen.count).")
         return Check(effect: effect, details: "\(parts)", button: say("Extend until \(last)"))

@@ -104,9 +104,13 @@ extension AgreementCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            try await VerbRequest(.extend).with(.until, moment: until).with(.reason, text: why.reason)
+            let request = try VerbRequest(.extend).with(.until, moment: until).with(.reason, text: why.reason)
                 .with(.reference, text: letter.reference).with(.also, .array(codes.dropFirst().map { .string($0) }))
-                .use(on: [codes[0]], isDryRun: preview.dryRun, try cluster.stewardPort(), output)
+            let port = try cluster.stewardPort()
+            let end = try? TimeOption.moment(until, of: "--until", isEnd: true)
+            let warnings = try await ExtensionNotes.warnings(of: codes, until: end, port)
+            try await request.use(on: [codes[0]], isDryRun: preview.dryRun, port, output)
+            for warning in warnings { StandardStreams.warn(warning) }
         }
     }
 
