@@ -8,6 +8,9 @@ package struct Localization: Sendable {
     /// Whether the times in sentences are shown as `local` shows them. Not for sentences that go into JSON.
     private let showsLocalTimes: Bool
 
+    /// Whether tables spell out objects, times and sizes in English too. Off for a pipe, where a program may read them.
+    package var spellsOut: Bool = false
+
     /// The words for truth values and hidden values. They are translated once, since a table may have a million rows.
     package let yes, no, withheld, masked: String
 

@@ -21,6 +21,8 @@ package struct ArchiveStatus: AdminObject {
     package var secondsWithoutBackup: Int64?
     /// The path of a backup or a day of pieces that is kept longer than the answers to erasures say.
     package var overdue: String?
+    /// Whether the folder has no outbox, and is on the disk of the node's data.
+    package var isOnDataDisk: Bool = false
     /// Why the alarm `ARCHIVE` is raised, and what to do; nil if it is not.
     package var trouble: String?
 
@@ -37,6 +39,7 @@ package struct ArchiveStatus: AdminObject {
         coder.optional("backupAgeSeconds", &backupAgeSeconds)
         coder.optional("secondsWithoutBackup", &secondsWithoutBackup)
         coder.optional("overdue", &overdue)
+        coder.flag("onDataDisk", &isOnDataDisk)
         coder.optional("trouble", &trouble)
     }
 }

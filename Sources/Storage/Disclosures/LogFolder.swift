@@ -17,6 +17,15 @@ package struct LogFolder: Sendable {
     /// The logs' numbers, ascending.
     package var logs: [UInt64] { Set(files.map(\.log)).sorted() }
 
+    /// The last file of each log, unless it is closed or has its `LineJournal` beside it.
+    package var openFilesWithoutJournal: [LogFile] {
+        logs.compactMap { log in files.last { $0.log == log } }.filter { file in
+            let whole = path + "/" + file.name
+            return !file.isCompressed
+                && ![whole + ".gz", LineJournal.path(of: whole)].contains { (try? disk.exists($0)) == true }
+        }
+    }
+
     /// The folder as if it had no file of these logs.
     package func without(_ logs: Set<UInt64>) -> LogFolder {
         var rest = self

@@ -59,6 +59,19 @@ import Testing
         return row.split(separator: "  ").dropFirst(3).map { String($0.drop { $0 == " " }) }
     }
 
+    @Test(arguments: [Language.english, .vietnamese]) func aTerminalGetsShortLinesWithoutJSON(language: Language) {
+        var act = act("agreement tt-1", at: 1_800_000_000_000, index: 7)
+        act.changes = Array(repeating: "principal a/b + principal SHOWS MORE", count: 9)
+        act.terms = [["actions": ["get"], "fields": .array((0..<60).map { .string("field_\($0)") })]]
+        let status = Report(schema: "s", body: ["space": ["diskBytes": 4_096], "certificateEnd": 1_800_000_000_000])
+        let text = [AuditTrail(parts: [.init(node: "n1", acts: [act])]).narrowReport, status].map {
+            $0.rendered(.table, on: Terminal(outputIsTerminal: true, columns: 200), in: Localization(language))
+        }.joined()
+        #expect(text.split(separator: "\n").allSatisfy { $0.count <= 120 }, "\(text)")
+        #expect(text.contains("field_59") && !text.contains("{") && !text.contains("1800000000000"), "\(text)")
+        #expect(status.rendered(.table, in: Localization(.english)).contains("{\"diskBytes\":4096}"))
+    }
+
     @Test func aStewardsActIsWordedAsItsCommand() {
         let row = cells(.vietnamese, "agreement.approve") { ($0.target, $0.count) = ("agreement dataset", 3) }
         #expect(row.prefix(2) == ["agreement approve", "thỏa thuận dataset"] && row.last == "số lần lặp lại: 3")

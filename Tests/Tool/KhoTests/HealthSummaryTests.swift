@@ -60,8 +60,14 @@ import Testing
     @Test func withoutAnArchiveTheNewestBackupDecides() {
         let later = "no node that answers archives later writes"
         #expect(line(look().restorable) == "NO: no node that answers knows of a backup")
-        #expect(line(look(first: backedUp(hours: 2)).restorable) == "yes: the newest backup is 2h 00m old; " + later)
+        let found = line(look(first: backedUp(hours: 2)).restorable)
+        #expect(found == "warn: no copy on another disk is known; the newest backup is 2h 00m old; " + later)
         #expect(look(first: backedUp(hours: 27)).restorable.verdict == .warn)
+    }
+
+    @Test func anArchiveOnTheDisksOfTheDataIsNoPlainYes() {
+        let found = line(look(first: archiving { $0.isOnDataDisk = true }).restorable)
+        #expect(found.hasPrefix("warn: no copy on another disk is known; "))
     }
 
     @Test func aSilentNodeMayKnowMore() {

@@ -2,6 +2,7 @@ import AdminWire
 import Archive
 import CKhoPlatform
 import Core
+import Glibc
 import NodeFiles
 import Threads
 
@@ -17,6 +18,7 @@ final class ArchiveLane: @unchecked Sendable {
         /// When the last round without trouble ended, in milliseconds since 1970.
         var lastSuccess: Int64 = WallClock.now()
         var answers: [CommittedItems?] = []
+        var isOnDataDisk: Bool = false
         var isRunning: Bool = false
         var isStopping: Bool = false
     }
@@ -86,6 +88,7 @@ final class ArchiveLane: @unchecked Sendable {
             waiting.append(known.lastSuccess)
         }
         status.lagSeconds = waiting.compactMap { $0 }.min().map(age) ?? 0
+        status.isOnDataDisk = known.isOnDataDisk
         status.gaps = report?.gaps ?? 0
         status.archivingSeconds = report.map { age($0.since) } ?? 0
         status.drillAgeSeconds = report?.drill.passed.map(age)
@@ -97,6 +100,14 @@ final class ArchiveLane: @unchecked Sendable {
 
     // MARK: The thread
 
+    /// Blocks for both folders. Another disk may be mounted at any time.
+    private func sharesDataDisk() -> Bool {
+        var archive = stat()
+        var data = stat()
+        return stat(inputs.settings.folder, &archive) == 0 && stat(inputs.configuration.data, &data) == 0
+            && archive.st_dev == data.st_dev
+    }
+
     private func run() {
         let rounds: ArchiveRounds = .init(inputs, pull: pull)
         while true {
@@ -105,7 +116,9 @@ final class ArchiveLane: @unchecked Sendable {
                 return shared.isStopping
             }
             let outcome: ArchiveRounds.Outcome = rounds.run(isLast: isLast)
+            let isOnDataDisk = !inputs.settings.hasOutbox && sharesDataDisk()
             locked {
+                shared.isOnDataDisk = isOnDataDisk
                 (shared.outcome, shared.busySince) = (outcome, nil)
                 if outcome.trouble == nil { shared.lastSuccess = WallClock.now() }
             }

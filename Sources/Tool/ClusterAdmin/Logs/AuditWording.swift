@@ -1,5 +1,6 @@
 import Access
 import Catalogue
+import Console
 import Core
 import JSON
 import KhoClient
@@ -26,19 +27,33 @@ package enum AuditWording {
         return ([localization.word(kind)] + parts.dropFirst()).joined(separator: " ")
     }
 
-    /// The differences in the words of `kho diff`, and the level of an upgrade.
+    /// The differences and the terms, in one cell.
     package static let changes: @Sendable (_ row: Document, Localization) -> String = { row, localization in
+        (differences(of: row, localization) + terms(of: row)).joined(separator: "; ")
+    }
+
+    /// The lines below an act on a terminal: its target, unless the others name it, the differences and the terms.
+    package static let details: @Sendable (_ row: Document, Localization) -> [String] = { row, localization in
+        var lines = differences(of: row, localization).map { HumanText.escaped($0) }
+        lines += shownTerms(of: row).map { Table.text(ofData: $0, localization) }
+        let name = HumanText.escaped(target(row, localization))
+        return lines.first?.hasPrefix(name) ?? name.isEmpty ? lines : [name] + lines
+    }
+
+    /// The differences in the words of `kho diff`, and the level of an upgrade.
+    private static func differences(of row: Document, _ localization: Localization) -> [String] {
         var texts = (row["changes"]?.array ?? []).compactMap(\.string).map { change($0, localization) }
         if case .int(let level)? = row["level"] { texts.append(localization.text("level \(String(level))")) }
         if case .int(let count)? = row["count"] { texts.append(localization.text("repetitions: \(String(count))")) }
-        return (texts + terms(of: row)).joined(separator: "; ")
+        return texts
     }
 
-    /// The terms of an act that has no list of differences, and those of agreements, as JSON.
-    package static func terms(of row: Document) -> [String] {
-        (row["terms"]?.array ?? []).filter { row["changes"]?.array == nil || $0["actions"] != nil }.map {
-            JSONWriter.compact($0)
-        }
+    /// The shown terms as JSON.
+    package static func terms(of row: Document) -> [String] { shownTerms(of: row).map { JSONWriter.compact($0) } }
+
+    /// The terms of an act that has no list of differences, and those of agreements.
+    private static func shownTerms(of row: Document) -> [Document] {
+        (row["terms"]?.array ?? []).filter { row["changes"]?.array == nil || $0["actions"] != nil }
     }
 
     /// `KIND CODE CHANGE [EFFECT [DETAIL]]`, or `and 20 more` after the last that the file holds.

@@ -64,6 +64,9 @@ struct ArchiveHealth {
     /// Whether a storage node has stored pieces, and a backup from which they can be replayed.
     var hasBackup: Bool { storage.contains { $0.archive?.storedIndex != nil && $0.verdict.backup == .passes } }
 
+    /// Whether no archive of the log would outlive its node's disk.
+    var isOnDataDisks: Bool { storage.allSatisfy { $0.archive?.isOnDataDisk != false } }
+
     private func rank(_ member: Member) -> (Int, Int, Int64) {
         let all: [Finding] = findings(of: member)
         return (all.count(where: \.fails), all.count, member.archive?.lagSeconds ?? 0)

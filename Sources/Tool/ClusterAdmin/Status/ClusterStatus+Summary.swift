@@ -62,8 +62,9 @@ extension ClusterStatus {
             reasons.append("the newest backup is \(HumanText.duration(seconds: Int(newest.age))) old")
         }
         reasons.append(archived?.finding ?? "no node that answers archives later writes")
-        let isArchiveInDoubt: Bool = archived?.warns ?? (isPartial || archive != nil)
-        return Summary(backup.warns || isArchiveInDoubt ? .warn : .yes, reasons)
+        let isLocal = archiveHealth.isOnDataDisks
+        if isLocal { reasons.insert("no copy on another disk is known", at: 0) }
+        return Summary(backup.warns || archived?.warns != false || isLocal ? .warn : .yes, reasons)
     }
 
     /// Whether reads of personal data and administrators' actions are recorded, and deleted records go.

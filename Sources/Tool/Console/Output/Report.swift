@@ -38,6 +38,9 @@ package struct Report: Sendable {
     /// Kho's own; texts are in the reader's language already.
     package var lines: (@Sendable (Localization) -> [Line])?
 
+    /// See `Table.details`.
+    package var details: (@Sendable (_ row: Document, Localization) -> [String])?
+
     package typealias Line = (label: String, text: String)
 
     package init(
@@ -66,6 +69,8 @@ package struct Report: Sendable {
             var output = CSVOutput(on: terminal)
             return csv(by: &output)
         case .table:
+            var localization = localization
+            localization.spellsOut = terminal.outputIsTerminal
             var out = heading.map { Emphasis.heading.applied(to: Self.shown($0, localization), terminal.coloursOutput) + "\n" } ?? ""
             out += preface
             let own = lines.map { lines in
@@ -75,6 +80,8 @@ package struct Report: Sendable {
             var table = table
             table.columns.removeAll { omittedInText.contains($0.member) }
             table.localization = localization
+            table.details = details
+            table.width = min(max(terminal.columns, 60), 120)
             out += table.rendered(colours: terminal.coloursOutput)
             if let own, !own.isEmpty { out += "\n" + own }
             return out

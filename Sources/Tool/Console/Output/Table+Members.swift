@@ -4,7 +4,7 @@ import Localization
 
 /// Values of Kho's own members for which a report names no style. The member's name tells what they are.
 ///
-/// In English all but times are as JSON has them. Records and other data of users never come here.
+/// In English on a pipe, all but times are as JSON has them. Records and other data of users never come here.
 extension Table {
     /// Last words of members whose values name something or were written by somebody: they stay as they can be typed.
     private static let literal: Set<String> = [
@@ -22,6 +22,10 @@ extension Table {
         // A record's index is typed in `--if index:N`.
         guard !literal.contains(word), member != "index" else { return text(value, .plain, localization) }
         guard localization.language != .english else {
+            if localization.spellsOut, case .int(let number) = value {
+                if moments.contains(word), number > momentMin { return text(value, .time, localization) }
+                if word == "bytes" { return text(value, .bytes, localization) }
+            }
             return text(value, value.string == nil ? .plain : .time, localization)
         }
         switch value {
@@ -43,7 +47,7 @@ extension Table {
     static func text(of member: Document.Member, words: Set<String>, _ localization: Localization) -> String {
         if words.contains(member.name) { return text(member.value, .words, localization) }
         let objects = (member.value.array ?? [member.value]).compactMap(\.members)
-        guard localization.language != .english, !objects.isEmpty else {
+        guard localization.language != .english || localization.spellsOut, !objects.isEmpty else {
             return text(member.value, of: member.name, localization)
         }
         return objects.map { members in

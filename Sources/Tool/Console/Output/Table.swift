@@ -94,6 +94,9 @@ package struct Table: Sendable {
     package var columns: [Column]
     package var rows: [Document]
     package var localization = Localization.current
+    /// Finished texts that stand indented below a row, in lines of at most `width` columns.
+    package var details: (@Sendable (_ row: Document, Localization) -> [String])?
+    package var width: Int = 120
     /// An emphasis for a cell, by the column's member and the value.
     package var emphasis: (@Sendable (_ member: String, _ value: Document) -> Emphasis?)?
 
@@ -145,6 +148,9 @@ package struct Table: Sendable {
         if isFirst { line(titles) { _ in .heading } }
         for (row, texts) in zip(rows, cells) {
             line(texts) { i in emphasis?(columns[i].member, columns[i].value(in: row)) }
+            for text in details?(row, localization) ?? [] {
+                out += "    " + HumanText.wrapped(text, to: width, indent: 6, behind: 4) + "\n"
+            }
         }
         return out
     }
@@ -168,8 +174,16 @@ package struct Table: Sendable {
         case let (.array(values), _): values.map { text($0, style, localization) }.joined(separator: ", ")
         case (.withheld, _): localization.withheld
         case (.masked, _): localization.masked
+        case let (.object(members), _) where localization.spellsOut:
+            members.map { HumanText.escaped($0.name) + ": " + text($0.value, style, localization) }
+                .joined(separator: "; ")
         case (.object, _): HumanText.escaped(JSONWriter.compact(value))
         }
+    }
+
+    /// A value whose names and texts stay as they can be typed.
+    package static func text(ofData value: Document, _ localization: Localization) -> String {
+        text(value, .plain, localization)
     }
 
     /// The value of a field of the kind `timestamp`. It is the same in each language, as a filter takes it.

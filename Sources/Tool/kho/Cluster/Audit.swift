@@ -40,10 +40,15 @@ struct AuditCommand: AsyncParsableCommand {
         if let by, by.utf8.split(separator: UInt8(ascii: "/")).count != 2 {
             throw CommandError.usage("--by must be AGENCY/SYSTEM, not \"\(by)\"", remedy: "kho principal list")
         }
-        let trail = try await AuditTrail.take(try cluster.administration(), request) { [all, by] act in
+        let administration = try cluster.administration()
+        let trail = try await AuditTrail.take(administration, request) { [all, by] act in
             (all || !act.wasPassedOn) && by.map { act.actor.utf8.elementsEqual($0.utf8) } != false
         }
-        output.print(trail.report)
+        let isRead = output.output == .table && Terminal.current().outputIsTerminal
+        output.print(isRead ? trail.narrowReport : trail.report)
+        if let by, trail.acts.isEmpty {
+            await UnknownCodes.warn(of: [("principal", by)]) { try await administration.call(.catalogueList, $0) }
+        }
         for part in trail.parts {
             for gap in part.gaps {
                 StandardStreams.warn("acts of \(part.node) may be missing: \(Message.relayed(gap))")
@@ -91,6 +96,14 @@ extension AuditAct {
 }
 
 extension AuditTrail {
+    /// For a terminal: targets and changes are below their acts.
+    var narrowReport: Report {
+        var narrow = report
+        narrow.omittedInText = ["target", "summary"]
+        narrow.details = AuditWording.details
+        return narrow
+    }
+
     /// The answer of `kho audit`.
     var report: Report {
         let rows = acts.map { act -> Document in

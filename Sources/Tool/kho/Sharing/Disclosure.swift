@@ -140,20 +140,10 @@ struct DisclosureCommand: ParsableCommand {
                 remedy: "repeat the command when all nodes answer, or search a copy of the log with --files")
         }
 
-        /// A typing mistake must not look as if nobody had read. The log outlives objects, so it is no error.
         private func warnOfUnknownCodes(_ logs: ClusterLogs) async {
-            let parts = consumer?.split(separator: "/").map(String.init) ?? []
-            let codes = [
-                ("dataset", dataset), ("agreement", agreement), ("agency", consumer == "anonymous" ? nil : parts.first),
-                ("principal", parts.dropFirst().last),
-            ]
-            for case (let kind, let code?) in codes {
-                guard let objects = try? await logs.call(.catalogueList, ListRequest(kind: kind)) else { return }
-                let known = objects.compactMap { $0["code"]?.string }
-                guard !known.contains(code) else { continue }
-                let warning: Message = "the catalogue has nothing with the code \(code) now"
-                StandardStreams.warn(
-                    NearestName.of(code, among: known).map { "\(warning); did you mean \"\($0)\"?" } ?? warning)
+            let asker = (consumer?.contains("/") == true ? "principal" : "agency", consumer == "anonymous" ? nil : consumer)
+            await UnknownCodes.warn(of: [("dataset", dataset), ("agreement", agreement), asker]) {
+                try await logs.call(.catalogueList, $0)
             }
         }
     }
@@ -298,6 +288,13 @@ struct DisclosureCommand: ParsableCommand {
         }
         guard !folder.files.isEmpty else {
             throw .file("there is no file of a disclosure log in \(path)", remedy: remedy)
+        }
+        // The files of an archive come with a note of where they end.
+        if (try? ExtractionNote(in: path)) == nil {
+            for file in folder.openFilesWithoutJournal {
+                StandardStreams.note(
+                    "\(file.name) was still open; after a power cut, its last lines may be only in its .journal file")
+            }
         }
         return folder
     }

@@ -1,0 +1,24 @@
+import AdminWire
+import Console
+import Core
+import Localization
+
+/// Warns of filters that name nothing. A typing mistake must not look as if nothing had happened. Logs outlive their
+/// objects, so it is no error.
+package enum UnknownCodes {
+    /// - Parameter codes: each with its kind; a principal as `agency/system`.
+    package static func warn(
+        of codes: [(kind: String, code: String?)], list: (ListRequest) async throws -> [Document]
+    ) async {
+        for case (let kind, let code?) in codes {
+            guard let objects = try? await list(ListRequest(kind: kind)) else {
+                return StandardStreams.warn("the catalogue cannot be read, so check the spelling of \(code)")
+            }
+            let known = objects.map { (kind == "principal" ? $0.text("agency") + "/" : "") + $0.text("code") }
+            guard !known.contains(code) else { continue }
+            let warning: Message = "the catalogue has nothing with the code \(code) now"
+            StandardStreams.warn(
+                NearestName.of(code, among: known).map { "\(warning); did you mean \"\($0)\"?" } ?? warning)
+        }
+    }
+}
