@@ -36,8 +36,8 @@ package enum ReplayError: Error, Sendable {
     case severalClusters([ArchivedCluster])
     /// The moment is in no restorable period. The points are the nearest that are; `end` is the last entry of all.
     case outside(Moment, before: ArchivePoint?, after: ArchivePoint?, end: ArchivePoint)
-    /// The log's time was behind the clocks at this moment: after the period's start, through its end.
-    case lagging(Moment, ArchivePeriod)
+    /// The log's time lagged or stood still at this moment: after the period's start, through its end.
+    case misdated(Moment, ArchivePeriod)
     /// No other file can stand in for this one. The history is readable through `last`, if that is known.
     case damaged(ArchiveFault, last: LogIndex?)
     /// Two files tell different histories from this index on.

@@ -111,8 +111,10 @@ package final class ScratchState {
     }
 
     /// See `StateStore.narrowOutsideLog`.
-    func narrow(to later: Catalogue) throws(ReplayError) -> Bool {
-        let isChanged: Bool = try storing { () throws(StoreError) in try store.narrowOutsideLog(to: later) }
+    func narrow(to later: Catalogue, along history: CatalogueHistory?) throws(ReplayError) -> Bool {
+        let isChanged: Bool = try storing { () throws(StoreError) in
+            try store.narrowOutsideLog(to: later, along: history)
+        }
         try commit()
         return isChanged
     }

@@ -263,7 +263,7 @@ package final class SnapshotSink: @unchecked Sendable {
         header.time = founding.time
         header.membership = founding.membership
         header.membershipIndex = founding.position.index
-        try generation.found(founding)
+        try generation.found(header.cluster, by: founding)
         _ = try generation.checkpoint()
     }
 

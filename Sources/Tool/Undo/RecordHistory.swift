@@ -27,7 +27,9 @@ final class RecordHistory {
     private(set) var runs: WriteRuns = .init()
     /// The other principals that wrote in the period.
     private(set) var otherWriters: Set<String> = []
-    /// Whether a later write that stays may be of the owner's import. Its unchanged rows are in no entry of the log.
+    /// The later writes that stay, and have left out unchanged rows. Those rows are in no entry of the log.
+    private(set) var confirmations: WriteRuns = WriteRuns()
+    /// Whether a later write that stays may be such a one, at a level that does not note it.
     private(set) var mayMissSkippedRows: Bool = false
     /// The level before the period.
     let level: Level
@@ -78,7 +80,9 @@ final class RecordHistory {
         let isInPeriod: Bool = request.period.contains(write.point)
         let isUndone: Bool = isInPeriod && write.principal == request.writer ?? write.principal
         if isUndone { runs.add(write) } else if isInPeriod { otherWriters.insert(write.principal) }
-        if !isUndone, !runs.all.isEmpty, write.principal.utf8.starts(with: "\(dataset.description.owner)/".utf8),
+        if !isUndone, !runs.all.isEmpty, write.omitsRows == true { confirmations.add(write) }
+        if !isUndone, !runs.all.isEmpty, write.omitsRows == nil,
+            write.principal.utf8.starts(with: "\(dataset.description.owner)/".utf8),
             write.operations.contains(where: { $0.kind != .delete })
         {
             mayMissSkippedRows = true

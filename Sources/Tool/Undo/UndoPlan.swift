@@ -31,6 +31,10 @@ package struct UndoPlan {
     let hasUnmarkedDeletions: Bool
     /// See `RecordHistory.mayMissSkippedRows`.
     let mayMissSkippedRows: Bool
+    /// Whether the period may have left out rows that an earlier run of the same file had written.
+    let mayRepeatEarlierRun: Bool
+    /// The later imports that may have confirmed a record which the plan changes or deletes.
+    private(set) var confirmations: [WriteRuns.Run] = []
     /// Records whose earlier values are not restored, because they were erased.
     private(set) var erased: Int = 0
     /// In key order.
@@ -53,6 +57,7 @@ package struct UndoPlan {
         erasuresKnownThrough = live.lastErasure == nil ? nil : history.writes.replay.position.index
         hasUnmarkedDeletions = !history.level.knowsErasures
         mayMissSkippedRows = history.mayMissSkippedRows
+        mayRepeatEarlierRun = !history.level.notesOmittedRows || history.runs.all.contains(where: \.omitsRows)
         let present: ReplayedRecords = .init(of: dataset.id, in: history.writes)
         let deleted: [FieldID: String] = .init(
             history.writes.versions.flatMap(\.schema.fields).filter { !live.fields.contains($0.id) }
@@ -76,6 +81,8 @@ package struct UndoPlan {
                 try add(step, values: step.values(of: before), &codes)
             }
         }
+        // No import has found an absent record unchanged.
+        if steps.contains(where: { $0.kind != .put }) { confirmations = history.confirmations.all }
     }
 
     /// Adds the step, unless today's schema or code lists refuse it.

@@ -47,9 +47,12 @@ package struct UndoReport {
             StandardStreams.warn(
                 "if a file was imported later, its unchanged rows are undone too: import that file again afterwards")
         }
-        // The log cannot tell, since a second run skips the rows that the first has written.
-        StandardStreams.note(
-            "if a wrong import ran twice, even in part, undo one period over both runs; kho archive writes lists them")
+        if plan.mayRepeatEarlierRun {
+            StandardStreams.note(
+                """
+                if a wrong import ran twice, even in part, undo one period over both runs; kho archive writes lists them
+                """)
+        }
         if plan.erased > 0 { StandardStreams.note("records that stay erased: \(HumanText.grouped(plan.erased))") }
         if plan.hasUnmarkedDeletions { StandardStreams.warn(LaterErasures.unmarked) }
         if !plan.isCurrent {
@@ -67,6 +70,21 @@ package struct UndoReport {
                 """)
         }
         for (list, codes) in plan.missingCodes.sorted(by: { $0.key < $1.key }) { announce(codes, of: list) }
+    }
+
+    /// Refuses to undo rows that a later import may have confirmed; if that is allowed, warns of it.
+    package func checkLaterImports(areOverridden: Bool) throws(CommandError) {
+        guard !plan.confirmations.isEmpty else { return }
+        let imports: [Message] = plan.confirmations.suffix(Self.shownRejects).map {
+            "an import by \($0.principal), at \($0.first.phrase)"
+        }
+        guard areOverridden else {
+            throw .checkFailed(
+                "a later import found rows unchanged, and this undo may take them back; nothing was written",
+                details: imports, remedy: "--despite-later-imports, and then import the later files again")
+        }
+        StandardStreams.warn("import these files again afterwards, since their unchanged rows may be undone too:")
+        for line in imports { StandardStreams.tell("  \(line)") }
     }
 
     /// Has a node write the undo into its audit file. A node that cannot do so does not prevent the undo.

@@ -70,17 +70,17 @@ package struct WritePeriod: Sendable {
         } catch { throw CommandError(error) }
     }
 
-    /// This period, or from the beginning of the stretch on if the log's time lagged at `since`.
+    /// This period, or from the beginning of the stretch on if the log's time was wrong at `since`.
     func widened(in cluster: ArchivedCluster) -> WritePeriod {
-        guard let stretch = cluster.laggingStretch(at: since) else { return self }
+        guard let stretch = cluster.misdatedStretch(at: since) else { return self }
         return WritePeriod(since: .index(stretch.start.index.next), until: until)
     }
 
-    /// The last archived index before the period. Throws if that cannot be restored, or if the log's time lagged at
+    /// The last archived index before the period. Throws if that cannot be restored, or if the log's time was wrong at
     /// either bound.
     func base(in cluster: ArchivedCluster) throws(ReplayError) -> LogIndex {
         for bound in [since, until] {
-            if let stretch = cluster.laggingStretch(at: bound) { throw .lagging(bound, stretch) }
+            if let stretch = cluster.misdatedStretch(at: bound) { throw .misdated(bound, stretch) }
         }
         // The period may be in the piece that is still open.
         guard begins(by: cluster.end) else { return try cluster.index(at: .end) }

@@ -11,6 +11,8 @@ struct AppliedWrite {
     let principal: String
     let session: SessionID
     let operations: [WriteOperation]
+    /// See `WriteCommand.omitsRows`. Nil at a level that does not note it.
+    var omitsRows: Bool?
 }
 
 /// A replay that reports the writes to the dataset of one code. Owned by one task; its methods block.
@@ -21,6 +23,8 @@ final class WriteReplay {
     /// As of the replay's position.
     private(set) var catalogue: Catalogue = .init()
     private let code: String
+    /// The index at which the level began to note omitted rows. A write that was checked earlier has no note.
+    private var notedSince: LogIndex = LogIndex(0)
 
     /// Replays through `base`.
     init(_ cluster: ArchivedCluster, dataset code: String, base: LogIndex, in scratch: String) throws(ReplayError) {
@@ -42,7 +46,7 @@ final class WriteReplay {
         try replay.cluster.forEachEntry(after: replay.position.index, through: end) { entry in
             guard entry.kind == .command, Command.operations(entry.payload) == 1 else { return }
             switch try? Command(decoding: entry.payload) {
-            case .catalogue, .catalogueChanges: stops.append(entry.index)
+            case .catalogue, .catalogueChanges, .level: stops.append(entry.index)
             default: break
             }
         }
@@ -54,8 +58,13 @@ final class WriteReplay {
                 let operations: [WriteOperation] = write.operations.filter { $0.dataset == dataset }
                 guard !operations.isEmpty else { return }
                 let principal: String = catalogue.path(of: write.principal)
-                observe(.init(point: entry.point, principal: principal, session: write.session, operations: operations))
+                let isNoted = catalogue.level.notesOmittedRows && write.policyIndex >= notedSince
+                observe(
+                    AppliedWrite(
+                        point: entry.point, principal: principal, session: write.session, operations: operations,
+                        omitsRows: isNoted || write.omitsRows ? write.omitsRows : nil))
             }
+            if !catalogue.level.notesOmittedRows { notedSince = stop }
             try readCatalogue()
         }
     }

@@ -10,6 +10,8 @@ struct WriteRuns {
         let first: ArchivePoint
         var last: ArchivePoint
         var puts: Int = 0, updates: Int = 0, deletions: Int = 0, erasures: Int = 0
+        /// Whether it is an import that has left out unchanged rows.
+        var omitsRows: Bool = false
     }
 
     private struct Writer: Hashable {
@@ -40,6 +42,7 @@ struct WriteRuns {
             latest[writer] = offset
         }
         all[offset].last = write.point
+        if write.omitsRows == true { all[offset].omitsRows = true }
         for operation in write.operations {
             switch operation.kind {
             case .put: all[offset].puts += 1

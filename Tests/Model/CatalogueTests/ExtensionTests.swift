@@ -32,6 +32,20 @@ import Testing
         #expect(world.refusal(.extend, ["code": "g", "until": "2028-12-30"]) == "until")
     }
 
+    @Test(arguments: [Level.five, .six]) func aFileNarrowsItAndLeavesTheLastDay(_ level: Level) throws {
+        var world = try world(at: level)
+        try world.act(.extend, Self.request)
+        let narrower = Document.object(
+            (Self.terms.members ?? []).filter { $0.name == "until" } + [.init("recordsADay", 2)])
+        try world.apply(.agreement, .object([.init("code", "g")] + (narrower.members ?? [])))
+        #expect((try world.agreement("g").recordsADay == 2) == (level == .six))
+        #expect(world.shown("g", "until") == "2028-12-31T17:00:00Z")
+        let narrowed = try world.agreement("g")
+        try world.apply(.agreement, ["code": "g", "recordsADay": 3])
+        #expect(try world.agreement("g") == narrowed)
+        #expect(world.error(.extend, ["code": "g", "until": "2029-12-31"]) == nil)
+    }
+
     @Test(arguments: ["revoked", "ended", "proposed"]) func oneThatIsOutOfForceStopsAll(_ state: String) throws {
         var world = try world()
         try world.file("x", ["until": "2027-01-31", "state": .string(state)])

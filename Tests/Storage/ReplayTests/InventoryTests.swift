@@ -65,7 +65,7 @@ import Testing
         let archive: TestArchive = try .forty(backups: [17])
         for _ in 41...44 {
             archive.now -= 1_000
-            try archive.apply(nil)
+            try archive.put("same", "time")
         }
         try archive.fill(through: 48)
         for first: UInt64 in stride(from: 1, to: 48, by: 3) { try archive.piece(first...first + 2) }

@@ -23,7 +23,7 @@ import Testing
         let cluster: ArchivedCluster = try archive.archived()
         for moment in (21...30).flatMap({ [archive.time(of: $0), archive.time(of: $0, plus: 100_000)] }) {
             let error = #expect(throws: ReplayError.self) { try cluster.index(at: moment) }
-            guard case .lagging(_, let stretch)? = error else {
+            guard case .misdated(_, let stretch)? = error else {
                 Issue.record("\(moment) is not refused for the lag")
                 continue
             }
@@ -33,6 +33,31 @@ import Testing
         #expect(try cluster.index(at: archive.time(of: 20, plus: 100_000)) == LogIndex(20))
         #expect(try cluster.index(at: archive.time(of: 31)) == LogIndex(31))
         #expect(try cluster.index(at: .index(LogIndex(25))) == LogIndex(25))
+    }
+
+    /// The clock is 1,000 s ahead from entry 21 on, and is corrected after so many entries.
+    @Test(arguments: [(wrong: 2, beats: 2), (wrong: 90, beats: 200)])
+    func everyTimeOfAStandstillIsRefused(wrong: UInt64, beats: Int) throws {
+        let archive = try TestArchive()
+        try archive.fill(through: 20)
+        archive.now += 1_000_000
+        try archive.fill(through: 20 + wrong)
+        let still = archive.store.applied.time.milliseconds
+        for _ in 0..<beats {
+            archive.now = still
+            try archive.apply(nil)
+        }
+        let end = archive.last
+        if beats == 200 { try archive.fill(through: end.rawValue + 4) }
+        for first in stride(from: 1, to: archive.last.rawValue, by: 2) { try archive.piece(first...first + 1) }
+        let cluster = try archive.archived()
+        for seconds: Int64 in [0, 1, 80, 500, 999] {
+            let moment = Moment.time(LogTime(milliseconds: still - seconds * 1_000))
+            #expect(cluster.misdatedStretch(at: moment)?.end.index == end, "\(seconds) s before its time")
+            #expect(throws: ReplayError.self) { try cluster.index(at: moment) }
+        }
+        #expect(try cluster.index(at: archive.time(of: 1)) == LogIndex(1))
+        if archive.last > end { #expect(try cluster.index(at: .time(cluster.end.time)) == archive.last) }
     }
 
     @Test func aTimeInAnOutageThatWasJumpedMeansTheEntryBeforeIt() throws {

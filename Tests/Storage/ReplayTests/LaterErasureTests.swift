@@ -107,7 +107,7 @@ import Testing
         #expect(try expect(left: ["c"]).gaps == [])
     }
 
-    @Test func aLaterClusterOfTheSameNameCounts() throws {
+    @Test func withoutAKnownDescentAllErasuresOfTheSameNameCount() throws {
         for (name, key) in [(archive.name, "a"), ("other", "b")] {
             let other: TestArchive = try TestArchive(name: name, beside: archive)
             try other.erase("c")
@@ -115,7 +115,7 @@ import Testing
             try other.erase(key)
             try other.piece(1...other.last.rawValue)
         }
-        try expect(left: ["b", "c"])
+        #expect(try expect(left: ["b"]).unplaced.count == 1)
     }
 
     @Test func belowLevelFourAnErasureStopsAsInOlderReleases() throws {

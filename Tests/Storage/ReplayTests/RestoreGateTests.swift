@@ -18,8 +18,8 @@ import Testing
         after index: LogIndex, of archive: TestArchive, among clusters: [ArchivedCluster]? = nil
     ) throws -> RestoreGate {
         let all = try clusters ?? ArchiveInventory(folder: archive.folder, key: archive.key).clusters
-        let time = archive.log.first { $0.index == index }?.time
-        return try RestoreGate(after: index, at: time, of: archive.cluster, among: all, in: archive.scratch)
+        let point = ArchivePoint(index: index, time: archive.log.first { $0.index == index }?.time ?? .zero)
+        return try RestoreGate(after: Branch.Source(point, of: archive.cluster), among: all, in: archive.scratch)
     }
 
     /// As the commands do, it passes the gate only if that can change something.
@@ -47,6 +47,31 @@ import Testing
 
     @Test(arguments: 0..<8) func noRightIsWiderAndNoErasedRecordIsBack(round: Int) throws {
         #expect(try violations(seed: TestSeed.value(round: round)) == [])
+    }
+
+    /// On one line of history, repeating each withdrawal must take as much as comparing the ends.
+    @Test(arguments: 0..<6) func withdrawalsOneByOneLeaveNoRightWider(round: Int) throws {
+        let history = try RandomHistory(seed: TestSeed.value(round: round))
+        let moment = history.moment()
+        let walk = try history.archive.replay(to: .index(moment))
+        var versions = CatalogueHistory(try walk.read { $0.catalogue })
+        while walk.position.index < history.archive.last {
+            try walk.advance(through: walk.position.index.next)
+            versions.append(try walk.read { $0.catalogue })
+        }
+        let restored = try history.archive.replay(to: .index(moment))
+        _ = try restored.store.narrowOutsideLog(to: history.archive.catalogue, along: versions)
+        try restored.store.commit()
+        let wider = try history.violations(in: restored.store, from: moment).filter { $0.hasPrefix("wider") }
+        #expect(wider.isEmpty)
+    }
+
+    @Test(arguments: 0..<6) func inATreeOfClustersExactlyWhatWasWithdrawnIsRepeated(round: Int) throws {
+        let tree = try RandomFamily(seed: TestSeed.value(round: round))
+        for _ in 0..<5 {
+            let faults = try tree.restore()
+            #expect(faults.isEmpty)
+        }
     }
 
     @Test func withTheArchiveOutOfReachBothHappen() throws {
@@ -90,10 +115,9 @@ import Testing
         let next = try TestArchive(continuing: first.backUp(), key: first.key)
         try next.fill(through: 50)
         try next.piece(45...50)
-        #expect(try !next.archived().reachesBack(to: .zero))
-        #expect(try next.archived().reachesBack(to: next.store.applied.time))
+        #expect(try next.archived().beginning == nil)
         try next.piece(41...44)
-        #expect(try next.archived().reachesBack(to: .zero))
+        #expect(try next.archived().beginning == LogIndex(40))
     }
 
     @Test func twoFoldersAreOneArchive() throws {

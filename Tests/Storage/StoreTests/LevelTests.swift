@@ -98,6 +98,18 @@ import Testing
         #expect(catalogue.index(9) != nil)
     }
 
+    @Test func whatLevel6AddedMakesWhatItMade() throws {
+        let entries = FixedLogOfLevel6.entries(count: 2_000)
+        let made = try digests(of: entries.prefix(2_000))
+        #expect(made.log == "L6")
+        #expect(made.state == "S6")
+        #expect(made.answers == "A6")
+        let world = try Fixture()
+        _ = try FixedLog.digests(of: entries, in: world.store)
+        #expect(try world.catalogue.agreements.contains { $0.extended != nil && $0.recordsADay != nil })
+        #expect(try world.store.withReadView { view throws(StoreError) in try view.rescan() }?.allSatisfy(\.isSound) == true)
+    }
+
     /// The state is hashed every 250 entries, since later entries drop indexes, end pauses and remove changes.
     private func digests(of entries: ArraySlice<LogEntry>) throws -> FixedLog.Digests {
         let world = try Fixture()

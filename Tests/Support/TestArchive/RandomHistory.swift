@@ -54,7 +54,8 @@ package final class RandomHistory {
         return all
     }
 
-    private static func keys(in store: StateStore) throws -> Set<String> {
+    /// The keys of `houses`.
+    package static func keys(in store: StateStore) throws -> Set<String> {
         var found: Set<String> = []
         let time = store.applied.time
         try store.withReadView { view throws(StoreError) -> Void in

@@ -71,6 +71,24 @@ package final class TestArchive {
         try FileAccess.replace(folder + "/first.kho", FileAccess.bytes(path))
     }
 
+    /// A new cluster that begins with a copy of a state, and archives into the other's folder.
+    package convenience init(restoring state: StateStore, seen: [Descent.Relative], beside other: TestArchive) throws {
+        let id = ClusterID(high: SystemRandom.uint64(), low: SystemRandom.uint64())
+        try self.init(cluster: id, name: other.name, key: other.key, root: other.root)
+        let image = try state.exportSnapshot()
+        var header = image.header
+        header.cluster = id
+        let sink = try store.beginInstall(header)
+        while let chunk = try image.nextChunk() { try sink.write(chunk) }
+        // So that the caller can choose any time.
+        var rewound = image.header
+        rewound.time = .zero
+        try sink.prepare(founding: Founding(after: rewound, with: header.membership, now: 0, seen: seen))
+        try store.install(sink)
+        base = store.applied.position
+        now = other.now
+    }
+
     // MARK: The history
 
     /// Applies a command, or without one a time entry.

@@ -30,7 +30,7 @@ import Testing
         for find in [{ try period.base(in: cluster) }, { try cluster.index(at: period.since) }]
             as [() throws -> LogIndex]
         {
-            guard case .lagging? = #expect(throws: ReplayError.self, performing: find) else {
+            guard case .misdated? = #expect(throws: ReplayError.self, performing: find) else {
                 Issue.record("the time is not refused for the lag")
                 continue
             }

@@ -30,9 +30,27 @@ import Testing
         #expect(try plan.lines() == ["delete added", "update changed old", "put deleted old"])
         #expect(plan.steps.map(\.condition) == [.modifiedAt(changedAt.next), .modifiedAt(changedAt), .absent])
         #expect(plan.rejects.map(\.keyText) == ["corrected", "gone"])
-        #expect(plan.unchanged == 2 && plan.mayMissSkippedRows)
+        #expect(plan.unchanged == 2 && !plan.mayMissSkippedRows && plan.confirmations.isEmpty)
         let whole = try await archive.plan(WritePeriod(since: period.since))
         #expect(whole.changes == 6 && !whole.mayMissSkippedRows)
+    }
+
+    @Test(arguments: [Level.five, .six]) func aLaterImportThatLeftRowsOutIsNamed(level: Level) async throws {
+        let archive = try TestArchive(level: level)
+        let period = try archive.period { try archive.put("draft", "wrong") }
+        var batch = WriteCommand(
+            principal: try #require(try archive.catalogue.principal(path: "a/sys")).id, session: .none, sequence: 0,
+            policyIndex: archive.last, operations: [try archive.operation("houses", "final", ["right"])])
+        batch.omitsRows = level.notesOmittedRows
+        try archive.apply(.write(batch))
+        try archive.flush()
+        let plan = try await archive.plan(period)
+        #expect(plan.confirmations.map(\.first.index) == (batch.omitsRows ? [archive.last] : []))
+        #expect(plan.mayMissSkippedRows != batch.omitsRows)
+        #expect(((try? UndoReport(plan).checkLaterImports(areOverridden: false)) == nil) == batch.omitsRows)
+        #expect(try await archive.plan(WritePeriod(since: period.since)).confirmations.isEmpty)
+        batch.omitsRows = true
+        if level == .five { #expect(throws: StoreError.self) { try archive.apply(.write(batch)) } }
     }
 
     @Test func refusedAndRetriedWritesDoNotCount() async throws {

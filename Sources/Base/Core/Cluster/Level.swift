@@ -60,6 +60,8 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// From release 0.7.0 on:
     /// - Members tell each other how slow they are (`reportsVitals`).
     /// - A build can insert entries in the order of its index (`knowsIndexHints`).
+    /// - A batch says that its unchanged rows were left out (`notesOmittedRows`).
+    /// - A file can narrow an agreement that was extended (`narrowsExtendedAgreements`).
     package static let six = Level(rawValue: 6)
 
     /// The newest level that this build knows.
@@ -76,6 +78,12 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether an entry can name records that a build is to index ahead of its cursor.
     package var knowsIndexHints: Bool { self >= .six }
+
+    /// Whether a batch says that its unchanged rows were left out.
+    package var notesOmittedRows: Bool { self >= .six }
+
+    /// Whether a file can narrow an extended agreement without the owner's letter.
+    package var narrowsExtendedAgreements: Bool { self >= .six }
 
     /// Whether a step of an index's build can name how many records it covers.
     package var knowsShortSteps: Bool { self >= .five }

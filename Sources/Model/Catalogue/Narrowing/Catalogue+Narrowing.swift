@@ -7,14 +7,20 @@ import Core
 /// none is added that grants something, but for an administrator where no other is left.
 extension Catalogue {
     /// Returns what the store must write; nothing if no right was wider. The level must know what is taken over.
-    package mutating func narrow(to later: Catalogue, at index: LogIndex) -> [CatalogueResult] {
+    ///
+    /// - Parameter history: what led to the last catalogue, if that does not continue this one. Only what was withdrawn
+    ///   on the way counts then.
+    package mutating func narrow(to last: Catalogue, along history: CatalogueHistory? = nil, at index: LogIndex)
+        -> [CatalogueResult]
+    {
         guard !agencies.isEmpty else { return [] }
         let old = self
+        let later = history.map { WithdrawalMerge(into: old, from: $0).catalogue } ?? last
         for principal in old.principals {
             let new = narrowed(principal, to: later)
             if new != principal { put(new) }
         }
-        keepAnAdministrator(of: later.administrators.isEmpty ? old : later)
+        keepAnAdministrator(of: last.administrators.isEmpty ? old : last)
         for dataset in old.datasets {
             let end = later.dataset(code: dataset.code)
             var new = end.map { dataset.narrowed(to: $0) } ?? dataset
@@ -32,12 +38,12 @@ extension Catalogue {
             if new != agreement { put(new) }
         }
         for issuer in old.issuers { put(narrowed(issuer, to: later)) }
-        for end in later.revocations where end.before > (revokedBefore[end.name] ?? .min) {
+        for end in last.revocations where end.before > (revokedBefore[end.name] ?? .min) {
             let id = revocation(of: end.name.description)?.id ?? RevocationID(nextID)
             put(Revocation(id: id, name: end.name, before: end.before))
         }
         narrowRules(to: later)
-        rememberWithdrawals(of: later)
+        rememberWithdrawals(of: last)
         let all = changedObjects(since: old) + changedWithdrawals(since: old)
         if !all.isEmpty { changed(at: index) }
         return all
@@ -78,7 +84,7 @@ extension Catalogue {
     }
 
     /// The agency with the code of another catalogue's, which is made if it is missing.
-    private mutating func adopt(_ other: Agency) -> AgencyID {
+    mutating func adopt(_ other: Agency) -> AgencyID {
         if let own = agency(code: other.code) { return own.id }
         let new = Agency(id: AgencyID(nextID), code: other.code, name: other.name)
         put(new)

@@ -30,7 +30,7 @@ extension Catalogue {
 
 extension Issuer {
     /// Whether each token that meets these requirements meets the other's.
-    fileprivate func requiresAll(of other: Issuer) -> Bool {
+    func requiresAll(of other: Issuer) -> Bool {
         guard other.acceptsSandbox || !acceptsSandbox else { return false }
         return other.requiredClaims.allSatisfy { required in
             let values = require.filter { $0.claim == required.claim }.map(\.value)

@@ -140,9 +140,30 @@ extension Catalogue {
         let state = asked.state
         asked.state = old.state
         guard asked != old, !old.isNew(reference: asked.reference) else { return (whole, []) }
+        if level.narrowsExtendedAgreements, old.extended != nil, asked.narrows(apartFromItsEnd: old) {
+            // The file may be older than the extension, and than the letter for it.
+            let shown = document(of: old)
+            let narrowed = ["until", "reference"].reduce(whole) { $0.replacing($1, by: shown[$1] ?? .null) }
+            let reason = "the owner has extended it; to change that, write the number of its new letter as reference"
+            let note = CatalogueNote(kept: "last day", reason: reason)
+            return (narrowed, asked.until == old.until ? [] : [note])
+        }
         let note = CatalogueNote(
             kept: "terms", reason: "the owner has decided them; write the number of its new letter as reference")
         return (document(of: old).replacing("state", by: .string(state.rawValue)), [note])
+    }
+}
+
+extension Agreement {
+    /// Whether it grants less than the old one, and nothing more. Last days and references are not compared.
+    fileprivate func narrows(apartFromItsEnd old: Agreement) -> Bool {
+        func isWithin(_ a: Agreement, _ b: Agreement) -> Bool {
+            a.actions.isSubset(of: b.actions) && a.fields.subtracting(b.fields).isEmpty
+                && (a.recordsADay ?? .max) <= (b.recordsADay ?? .max) && (a.from ?? .zero) >= (b.from ?? .zero)
+                && b.condition.map { a.condition?.includes($0) == true } != false
+        }
+        return consumer == old.consumer && purpose.utf8.elementsEqual(old.purpose.utf8) && isWithin(self, old)
+            && !isWithin(old, self)
     }
 }
 

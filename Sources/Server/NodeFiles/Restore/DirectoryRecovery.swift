@@ -21,6 +21,8 @@ package struct DirectoryRecovery {
     package var passed: ScratchState?
     /// The files of `EarlierTerms`.
     package var earlierTerms: [EarlierTerms.File] = []
+    /// The ends of the clusters that the gate has taken into account.
+    package var seen: [Descent.Relative] = []
 
     private var data: String { configuration.data }
     /// The new cluster's files, until they are complete.
@@ -65,8 +67,10 @@ package struct DirectoryRecovery {
         try RestoreError.expectSpace(store.filledBytes / 2, in: data)
         let tail = try tail(after: store.applied.position)
         var membership: Membership
+        let descent: Descent?
         do throws(StoreError) {
             membership = try store.withReadView { view throws(StoreError) in try view.membership() }
+            descent = try store.withReadView { view throws(StoreError) in try view.descent() }
         } catch { throw .node(.store(error)) }
         if membership.members.isEmpty { membership = old.firstMembership }
         if let entry = tail.last(where: { $0.kind == .membership }) {
@@ -77,7 +81,7 @@ package struct DirectoryRecovery {
         return FormerCluster(
             name: identity.clusterName, id: old.cluster, membership: membership,
             last: tail.last.map { LogPosition(index: $0.index, term: $0.term) } ?? store.applied.position,
-            time: (tail.last?.time ?? store.applied.time).milliseconds)
+            time: (tail.last?.time ?? store.applied.time).milliseconds, descent: descent)
     }
 
     /// The node's state, for reading only, and the entries that follow it. To be released before `recover`.
@@ -139,7 +143,7 @@ package struct DirectoryRecovery {
             try Self.move(NodeIdentity.path(in: data), to: hidden)
             do throws(FileError) { try FileAccess.makeFolders(folder) } catch { throw .file(error) }
         } catch { throw .node(error) }
-        let voter = FoundingVoter(configuration: configuration)
+        let voter = FoundingVoter(configuration: configuration, seen: seen)
         let founding: Founding
         let datasets: [(code: String, records: UInt64)]
         do throws(RestoreError) { (founding, datasets) = try makeState(voter, clock, progress) } catch {

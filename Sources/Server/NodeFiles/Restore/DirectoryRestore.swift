@@ -20,6 +20,8 @@ package final class DirectoryRestore {
     package var entries: Int { Int(clamping: header.entries) }
     /// The files of `EarlierTerms`.
     package var earlierTerms: [EarlierTerms.File] = []
+    /// The ends of the clusters that the gate has taken into account.
+    package var seen: [Descent.Relative] = []
     /// The old cluster's members at a later time than the state's. Their logs are left behind too.
     package var laterMembers: [Membership.Member] = []
     private let configuration: NodeConfiguration
@@ -137,7 +139,7 @@ package final class DirectoryRestore {
     }
 
     private func fill(over blank: NodeIdentity?, _ clock: Int64?, _ progress: (UInt64) -> Void) throws(RestoreError) -> Outcome {
-        let voter = FoundingVoter(configuration: configuration), data = configuration.data
+        let voter = FoundingVoter(configuration: configuration, seen: seen), data = configuration.data
         let founding = voter.founding(after: header, clock: clock)
         let mark = NodeIdentity.restoreMark(in: data)
         defer { unlink(mark) }

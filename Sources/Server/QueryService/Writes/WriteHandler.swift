@@ -35,7 +35,7 @@ struct Writer {
 /// Checks PUT, UPDATE, DELETE, BATCH and OPEN_SESSION, and proposes those that can succeed. Owned by one event loop.
 final class WriteHandler {
     /// What is left of a batch without its unchanged operations.
-    private typealias Filtered = (operations: [UInt8], unchanged: UnchangedCount)
+    private typealias Filtered = (operations: [UInt8], omitsRows: Bool, unchanged: UnchangedCount)
 
     private let loop: LoopContext
     private let connections: ConnectionSet
@@ -135,7 +135,7 @@ final class WriteHandler {
                     let outcome = try filter.filter(message.operations, in: message.bytes, view),
                     let unchanged = exchange.gate.admit(outcome, through: filter.plan, view)
                 {
-                    filtered = (outcome.bytes, unchanged)
+                    filtered = (outcome.bytes, outcome.omitsRows, unchanged)
                 }
             } catch { return exchange.refuse(.store(error)) }
             let check = WriteCheck.description(of: message, view)
@@ -186,7 +186,8 @@ final class WriteHandler {
         func encoded(_ operations: RawSpan) -> [UInt8] {
             WriteCommand.encoded(
                 by: writer.bearer, principal: writer.principal, session: session, sequence: sequence,
-                policyIndex: loop.store.applied.policyIndex, operations: operations, describedAt: describedAt)
+                policyIndex: loop.store.applied.policyIndex, operations: operations, describedAt: describedAt,
+                omitsRows: filtered?.omitsRows == true)
         }
         let command = if let kept = filtered?.operations { encoded(kept.span.bytes) } else { encoded(write.bytes) }
         proposer.propose(

@@ -8,7 +8,7 @@ package struct ArchiveInventory: Sendable {
     package let folder: String
     /// The keys with which it was read.
     package let key: BackupKey
-    /// By the time of their last entry.
+    /// Each after those that its founding knew.
     package private(set) var clusters: [ArchivedCluster] = []
     /// The files whose first frame was found to be wrong.
     package private(set) var faults: [ArchiveFault] = []
@@ -50,7 +50,7 @@ package struct ArchiveInventory: Sendable {
             guard let name = own.first?.description.clusterName ?? listing.name else { continue }
             clusters.append(ArchivedCluster(id: id, name: name, backups: own, listing: listing, in: folder, key: key))
         }
-        clusters.sort { $0.end.time < $1.end.time }
+        clusters = clusters.sortedByDescent()
     }
 
     /// Whether pieces from the moment on could be replayed if the folder had a backup before them.

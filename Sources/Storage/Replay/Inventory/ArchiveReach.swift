@@ -1,11 +1,12 @@
 import Archive
 import Backup
 import Core
+import Store
 
 /// The clusters of several folders as one archive. One folder may have what another lacks, as a node's own has the
 /// pieces that the far store has not got yet.
 package struct ArchiveReach: Sendable {
-    /// By the time of their last entry.
+    /// Each after those that its founding knew.
     package private(set) var clusters: [ArchivedCluster] = []
 
     package init() {}
@@ -27,7 +28,7 @@ package struct ArchiveReach: Sendable {
     }
 
     private mutating func put(_ cluster: ArchivedCluster) {
-        clusters = (clusters.filter { $0.id != cluster.id } + [cluster]).sorted { $0.end.time < $1.end.time }
+        clusters = (clusters.filter { $0.id != cluster.id } + [cluster]).sortedByDescent()
     }
 
     private static func joined(
@@ -39,15 +40,35 @@ package struct ArchiveReach: Sendable {
     }
 }
 
+extension [ArchivedCluster] {
+    /// Where descent leaves the order open, the times of the ends decide.
+    func sortedByDescent() -> [ArchivedCluster] {
+        var rest = sorted { $0.end.time < $1.end.time }
+        return indices.map { _ in
+            rest.remove(at: rest.firstIndex { next in !rest.contains { next.descent?[$0.id] != nil } } ?? 0)
+        }
+    }
+}
+
 extension ArchivedCluster {
-    /// Whether its files begin no later than at this time, or with the cluster's first entry. That entry opens a term,
-    /// which the first one of a node that began to archive later hardly ever does.
-    package func reachesBack(to time: LogTime) -> Bool {
-        if let backup = backups.first, backup.point.time <= time { return true }
-        guard let piece = pieces.first else { return false }
+    /// The index after which its files begin.
+    var firstArchived: LogIndex { min(whole.start.index, pieces.first?.first.previous ?? LogIndex(.max)) }
+
+    /// The index before the cluster's first entry; nil if the archive does not show it. That entry opens a term, which
+    /// the first one of a node that began to archive later hardly ever does.
+    package var beginning: LogIndex? {
+        if descent?.cluster == id, let parent = descent?.ancestors.first {
+            return LogIndex(parent.inherited.rawValue &+ Founding.gap)
+        }
+        guard let piece = pieces.first, piece.first.previous == firstArchived else { return nil }
         // A damaged piece is a gap of its own.
-        guard let content = try? read(piece), let entry = content.entries.first else { return true }
-        return entry.time <= time || entry.term > content.span.before.term
+        guard let content = try? read(piece), let entry = content.entries.first else { return firstArchived }
+        return entry.term > content.span.before.term ? firstArchived : nil
+    }
+
+    /// Whether it was founded after the other one's last archived entry.
+    package func succeeds(_ other: ArchivedCluster) -> Bool {
+        descent?[other.id].map { $0.seen >= other.end.index } ?? false
     }
 
     /// The first of a node's last entries that the cluster has replaced by another, as it does with those of a deposed

@@ -12,6 +12,12 @@ package struct ArchivedBackup: Equatable, Sendable {
     /// The last entry that it contains.
     package var point: ArchivePoint { ArchivePoint(index: header.applied.index, time: header.time) }
 
+    /// Reads the first chunk; nil if it is damaged.
+    func firstChunk(key: BackupKey) -> [UInt8]? {
+        var reader = try? BackupFile(path: path).reader(key)
+        return try? reader?.nextChunk()
+    }
+
     init(path: String, key: BackupKey) throws(ArchiveFault) {
         self.path = path
         do throws(BackupError) {

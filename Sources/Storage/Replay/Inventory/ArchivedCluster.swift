@@ -1,6 +1,7 @@
 import Archive
 import Backup
 import Core
+import Store
 
 /// One cluster's backups and pieces in an archive, and the moments to which they can be replayed.
 package struct ArchivedCluster: Sendable {
@@ -14,6 +15,8 @@ package struct ArchivedCluster: Sendable {
     package let faults: [ArchiveFault]
     /// Nil unless the cluster is known to have lost the history with which the archive ends.
     package let fork: HistoryFork?
+    /// As its backups have it, so perhaps an ancestor's.
+    package private(set) var descent: Descent?
     /// The restorable periods, ascending. Each begins with a backup or at index 0, and lasts while pieces follow.
     package private(set) var periods: [ArchivePeriod] = []
     /// From the first restorable entry, or else the first of all, to the last entry of any file.
@@ -61,6 +64,11 @@ package struct ArchivedCluster: Sendable {
         }
         let end: ArchivePoint? = rest.map(\.last).max().map(point(at:)) ?? periods.last?.end
         whole = ArchivePeriod(start: periods.first?.start ?? first, end: end ?? first)
+        for backup in self.backups.reversed() where backup.point.index.rawValue >= Founding.gap {
+            guard let chunk = backup.firstChunk(key: key) else { continue }
+            descent = Descent(inFirstChunk: chunk)
+            break
+        }
     }
 
     /// The cluster as the folder has it now, if a node has added a later piece or noted a fork; otherwise nil.
@@ -113,26 +121,27 @@ package struct ArchivedCluster: Sendable {
         return .outside(moment, before: before, after: periods.first { $0.start.isAfter(moment) }?.start, end: end)
     }
 
-    /// The index of a restorable moment. A time at which the log's time lagged is refused.
+    /// The index of a restorable moment. A time at which the log's time lagged or stood still is refused.
     package func index(at moment: Moment) throws(ReplayError) -> LogIndex {
-        if let stretch = laggingStretch(at: moment) { throw .lagging(moment, stretch) }
+        if let stretch = misdatedStretch(at: moment) { throw .misdated(moment, stretch) }
         let period: ArchivePeriod = try period(at: moment)
         if case .index(let index) = moment { return index }
         guard case .time(let time) = moment else { return period.end.index }
         return try lastEntry(by: time, in: period).index
     }
 
-    /// The stretch in which the log's time was behind the clocks at this moment: the last entry before it, and its last
+    /// The stretch in which the log's time lagged or stood still at this moment: the last entry before it, and its last
     /// archived one. A time after a period's end is in the stretch with which that period ends.
-    package func laggingStretch(at moment: Moment) -> ArchivePeriod? {
+    package func misdatedStretch(at moment: Moment) -> ArchivePeriod? {
         guard case .time(let time) = moment, let period = periods.last(where: { !$0.start.isAfter(moment) }),
             let found = try? lastEntry(by: min(time, period.end.time), in: period)
         else { return nil }
         return LaggingStretch.around(found, in: period) { try? lastEntry(by: $0, in: period) }
+            ?? Standstill(cluster: self, period: period).around(time, after: found)
     }
 
     /// The last entry that is not later than a time of the period. Bisects the pieces, and reads one of each node.
-    private func lastEntry(by time: LogTime, in period: ArchivePeriod) throws(ReplayError) -> ArchivePoint {
+    func lastEntry(by time: LogTime, in period: ArchivePeriod) throws(ReplayError) -> ArchivePoint {
         var found: ArchivePoint = period.start
         if let backup = backups.last(where: { $0.point.time <= time }), backup.point.index > found.index {
             found = backup.point

@@ -116,6 +116,7 @@ final class Applier {
         if let write = EncodedWrite(entry.payload) {
             // Releases of the earlier levels stop at such an entry.
             guard write.describedAt == LogIndex(0) || catalogue.level.checksDescriptions else { throw .unknownCommand(entry.index) }
+            guard !write.omitsRows || catalogue.level.notesOmittedRows else { throw .unknownCommand(entry.index) }
             return try applyOnce(write.header, at: entry, &transaction) { transaction throws(StoreError) in
                 guard holds(write.bearer, as: write.header.principal, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
                 return try apply(write, at: entry, &transaction)

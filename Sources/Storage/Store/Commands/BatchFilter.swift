@@ -15,6 +15,8 @@ package struct BatchFilter {
         package let bytes: [UInt8]
         /// The number of unchanged operations, and the fields that they give or clear.
         package let unchanged: Int, fields: FieldMask
+        /// For `WriteCommand.omitsRows`.
+        package let omitsRows: Bool
     }
 
     /// The writer's rights to the dataset. Operations on other datasets are never unchanged.
@@ -69,7 +71,8 @@ package struct BatchFilter {
         var out = ByteWriter()
         out.write(UInt16(kept.count))
         for operation in kept { out.write(raw: bytes.extracting(operation.range)) }
-        return Outcome(bytes: out.bytes, unchanged: unchanged, fields: fields)
+        let omitsRows = level.notesOmittedRows && kept.count < operations.count
+        return Outcome(bytes: out.bytes, unchanged: unchanged, fields: fields, omitsRows: omitsRows)
     }
 
     private mutating func isUnchanged(

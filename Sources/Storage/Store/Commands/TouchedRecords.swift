@@ -74,7 +74,7 @@ package final class TouchedRecords: @unchecked Sendable {
             raise(slots[Self.slot(of: dataset)], to: index.rawValue)
             try reader.skipConditionAndFields()
         }
-        _ = try reader.readDescribedAt()
+        _ = try reader.readWriteTrailer()
     }
 
     /// One thread writes.

@@ -29,12 +29,16 @@ extension ByteReader {
         }
     }
 
-    /// What may follow the operations of a write: `WriteCommand.describedAt`, which is left out where it is 0.
-    mutating func readDescribedAt() throws(DecodingError) -> LogIndex {
-        guard !isAtEnd else { return LogIndex(0) }
-        let index = try readUInt64()
-        guard index != 0 else { throw .invalid(at: position - 8, "a write is described at 0") }
-        return LogIndex(index)
+    /// What may follow the operations of a write: `describedAt` u64 unless it is 0, then the byte 1 if `omitsRows`.
+    mutating func readWriteTrailer() throws(DecodingError) -> (describedAt: LogIndex, omitsRows: Bool) {
+        var index: UInt64 = 0
+        if remaining > 1 {
+            index = try readUInt64()
+            guard index != 0 else { throw .invalid(at: position - 8, "a write is described at 0") }
+        }
+        guard !isAtEnd else { return (LogIndex(index), false) }
+        guard try readUInt8() == 1 else { throw .invalid(at: position - 1, "unknown flags of a write") }
+        return (LogIndex(index), true)
     }
 }
 
@@ -45,6 +49,7 @@ struct EncodedWrite {
     let bearer: Bearer?
     let operations: [EncodedOperation]
     let describedAt: LogIndex
+    let omitsRows: Bool
 
     /// Nil if the command is no write, or malformed.
     init?(_ command: [UInt8]) {
@@ -55,7 +60,7 @@ struct EncodedWrite {
             bearer = head.bearer
             header = try WriteHeader(from: &reader)
             operations = try EncodedOperation.readAll(from: &reader)
-            describedAt = try reader.readDescribedAt()
+            (describedAt, omitsRows) = try reader.readWriteTrailer()
             guard reader.isAtEnd else { return nil }
         } catch { return nil }
     }
@@ -74,6 +79,8 @@ package struct WriteCommand: Equatable, Sendable {
     /// The policy index at which the writer turned names into numbers: at a higher one the write is refused. 0: no check.
     /// Only where `Level.checksDescriptions`.
     package var describedAt = LogIndex(0)
+    /// Whether the batch had further operations, which changed nothing. Only where `Level.notesOmittedRows`.
+    package var omitsRows: Bool = false
 
     package init(principal: PrincipalID, session: SessionID, sequence: UInt64, policyIndex: LogIndex, operations: [WriteOperation]) {
         self.principal = principal
@@ -91,6 +98,7 @@ package struct WriteCommand: Equatable, Sendable {
         out.write(UInt16(operations.count))
         for operation in operations { operation.encode(into: &out) }
         if describedAt != LogIndex(0) { out.write(describedAt.rawValue) }
+        if omitsRows { out.write(UInt8(1)) }
     }
 
     /// The command of such a write (`Command.write`), its operations encoded already: their count u16, then each as `WriteOperation` is laid out.
@@ -98,7 +106,7 @@ package struct WriteCommand: Equatable, Sendable {
     /// - Parameter bearer: whose token it comes by.
     package static func encoded(
         by bearer: Bearer? = nil, principal: PrincipalID, session: SessionID, sequence: UInt64, policyIndex: LogIndex, operations: RawSpan,
-        describedAt: LogIndex = LogIndex(0)
+        describedAt: LogIndex = LogIndex(0), omitsRows: Bool = false
     ) -> [UInt8] {
         var out = ByteWriter(capacity: 64 + operations.byteCount)
         Command.writeHead(Command.writeKind, by: bearer, into: &out)
@@ -108,6 +116,7 @@ package struct WriteCommand: Equatable, Sendable {
         out.write(policyIndex.rawValue)
         out.write(raw: operations)
         if describedAt != LogIndex(0) { out.write(describedAt.rawValue) }
+        if omitsRows { out.write(UInt8(1)) }
         return out.bytes
     }
 
@@ -116,6 +125,6 @@ package struct WriteCommand: Equatable, Sendable {
         (principal, session, sequence, policyIndex) = (header.principal, header.session, header.sequence, header.policyIndex)
         operations = []
         for _ in 0..<(try reader.readCount16(minimumSize: 10)) { operations.append(try WriteOperation(from: &reader)) }
-        describedAt = try reader.readDescribedAt()
+        (describedAt, omitsRows) = try reader.readWriteTrailer()
     }
 }

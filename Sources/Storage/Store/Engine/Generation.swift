@@ -260,17 +260,20 @@ final class Generation: @unchecked Sendable {
     }
 
     /// Makes the state that of a cluster which begins with it. Not durable before the next checkpoint.
-    func found(_ founding: Founding) throws(StoreError) {
+    func found(_ cluster: ClusterID, by founding: Founding) throws(StoreError) {
         let reader = try lmdb { [environment] () throws(LMDBError) in try Reader(environment) }
         var state = try AppliedState.read(reader.transaction, databases)
         state.position = founding.position
         state.time = founding.time
         state.membershipIndex = founding.position.index
+        let known = try Descent.read(reader.transaction, databases)?.relatives ?? []
+        let descent = Descent(of: cluster, knowing: known + founding.relatives)
         writer.lock()
         defer { writer.unlock() }
         var transaction = try lmdb { [environment] () throws(LMDBError) in try environment.beginWrite() }
         try databases.meta.put(AppliedState.key, state.encoded(), &transaction)
         try databases.meta.put(AppliedState.membershipKey, founding.membership.encoded(), &transaction)
+        try databases.meta.put(Descent.key, descent.encoded(), &transaction)
         do throws(LMDBError) { try transaction.commit() } catch { throw .environment(error) }
     }
 

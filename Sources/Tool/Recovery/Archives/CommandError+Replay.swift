@@ -33,14 +33,14 @@ extension CommandError {
         case .outside(let moment, let before, let after, let end):
             self = Self.outside(moment, before: before, after: after, end: end)
             if let option, let nearest = before ?? after { remedy = .verbatim("\(option) \(nearest.index)") }
-        case .lagging(let moment, let stretch):
+        case .misdated(let moment, let stretch):
             let (first, last): (Moment, Moment) = (.index(stretch.start.index.next), .index(stretch.end.index))
             let range: String = "--since \(stretch.start.index.next) --until \(stretch.end.index)"
             self = .checkFailed(
-                "\(moment.phrase) cannot be found, since the log's time was behind the clocks then",
+                "\(moment.phrase) cannot be found, since the log's time did not follow the clocks then",
                 details: [
-                    "the last entry before the lag is \(stretch.start.phrase)",
-                    "the entries from \(first.phrase) through \(last.phrase) were written later than their times say",
+                    "the last entry before that is \(stretch.start.phrase)",
+                    "the entries from \(first.phrase) through \(last.phrase) may have wrong times",
                 ], remedy: "a log index in place of the time; kho archive writes \(range) lists those writes")
         case .damaged(let fault, let last):
             self = .checkFailed(fault.sentence, remedy: ArchiveFault.remedy(for: [fault], otherwise: earlier(last)))

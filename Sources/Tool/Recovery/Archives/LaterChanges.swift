@@ -37,6 +37,12 @@ package struct LaterChanges {
         }
     }
 
+    /// Drops the lines of the objects that the other does not name.
+    package mutating func keep(objectsOf other: LaterChanges) {
+        let named = Set(other.lines.map { [$0.kind, $0.code] })
+        lines.removeAll { !named.contains([$0.kind, $0.code]) }
+    }
+
     /// The lines as a table.
     package var report: Report {
         Report(schema: "kho.diff/1", body: ["lines": lines.document], rows: "lines", columns: ChangeOutcome.lineColumns)

@@ -21,6 +21,9 @@ extension LaterErasures {
                 remedy: "--ignore-erasures-of \(id.description) to keep those records, or --force to leave them out")
         }
         for removal in foreign { StandardStreams.warn(removal.line) }
+        for id in unplaced where foreign.contains(where: { $0.cluster == id }) {
+            StandardStreams.warn("the archive does not show where \(id.description) parted, so all its erasures count")
+        }
         if !foreign.isEmpty {
             StandardStreams.note("they are left out; if that cluster was a trial, repeat with --ignore-erasures-of ID")
         }

@@ -30,11 +30,13 @@ extension ArchiveCommand {
             let faults: [Document] = inventory.faults.map {
                 ["file": .string($0.path), "fault": .string($0.reason.description)]
             }
+            let replaced = clusters.filter { old in clusters.contains { $0.succeeds(old) } }
             let usage: KeyReport = .init(inventory.key, in: inventory.folder, opensAll: keys)
             var report: Report = .init(
                 schema: "kho.archive.list/1",
                 body: [
                     "periods": .array(clusters.flatMap(Self.rows)), "faults": .array(faults), "keys": usage.document,
+                    "replaced": .array(replaced.map { .string($0.id.description) }),
                 ], rows: "periods",
                 columns: [
                     .init("CLUSTER ID", "clusterID"), .init("STATE", "state", .words),
@@ -42,7 +44,7 @@ extension ArchiveCommand {
                     .init("FIRST INDEX", "firstIndex", .count), .init("LAST INDEX", "lastIndex", .count),
                     .init("BACKUPS", "backups", .count), .init("NODES", "nodes"),
                 ], heading: clusters.map(\.line.description).joined(separator: "\n"),
-                omittedInText: clusters.count == 1 ? ["clusterID"] : [])
+                omittedInText: clusters.count == 1 ? ["clusterID", "replaced"] : ["replaced"])
             report.lines = { [sentences = usage.sentences] language in sentences.map { ("key", language.text($0)) } }
             output.print(report)
             usage.advise()

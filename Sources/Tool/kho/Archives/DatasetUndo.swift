@@ -36,6 +36,8 @@ struct DatasetUndo: AsyncParsableCommand {
     var dryRun: Bool = false
     @Flag(help: "Continue even if the archive lacks the cluster's later writes.")
     var trustArchive: Bool = false
+    @Flag(help: "Continue even if a later import may have confirmed some of the records.")
+    var despiteLaterImports: Bool = false
     @Option(
         help: ArgumentHelp(
             "Skip the confirmation, but write nothing if more than n records would change.", valueName: "n"))
@@ -80,6 +82,7 @@ struct DatasetUndo: AsyncParsableCommand {
         let report: UndoReport = .init(plan)
         report.announce()
         if period == nil { report.warnOfOtherRuns() }
+        try report.checkLaterImports(areOverridden: despiteLaterImports)
         if !dryRun, plan.changes > 0 { try confirm(plan.changes) }
         let list: OutputFile? = try rejects.map { try OutputFile($0, isPrivate: true) }
         if let rejects { scratch.remove(onInterruption: OutputFile.part(of: rejects)) }

@@ -67,7 +67,7 @@ struct FoundMoment {
     }
 
     /// The last entry of the clusters whose erasures count.
-    var lastKnown: ArchivePoint { counted.map(\.end).max { $0.time < $1.time } ?? cluster.end }
+    var lastKnown: ArchivePoint { counted.last?.end ?? cluster.end }
 
     /// Throws unless each value of `--ignore-erasures-of` names another of these clusters.
     static func expect(

@@ -29,12 +29,11 @@ struct NewClusterGate {
         }
         self.gate = try replaying(option: source.isArchive ? "--at" : nil) { () throws(ReplayError) in
             try RestoreGate(
-                after: source.last.index, at: source.isArchive ? nil : source.last.time, of: source.cluster,
-                among: scratch == nil ? [] : archives.clusters, in: scratch?.path ?? "")
+                after: source.entry, among: scratch == nil ? [] : archives.clusters, in: scratch?.path ?? "")
         }
         self.archives = archives
         self.force = force
-        for next in gate.continuations { Self.warn(of: next) }
+        for next in gate.continuations where next.branch?.kinship != .probablyEarlier { Self.warn(of: next) }
     }
 
     private static func warn(of next: RestoreGate.Continuation) {
@@ -75,7 +74,9 @@ struct NewClusterGate {
     /// Describes what is missing or damaged after the source. Between backups without an archive nothing is missing.
     private var gaps: [Message] {
         let source = archives.source
+        let earlier = gate.continuations.filter { $0.branch?.kinship == .probablyEarlier }.map(\.cluster.id)
         let archived = archives.clusters.filter { source.isArchive || !$0.pieces.isEmpty }.map(\.id)
+            .filter { !earlier.contains($0) }
         var lines: [Message] = archives.missingEnds.map(\.line)
         // Another folder can supply the rights of a cut end, but whoever restores the end wants its writes too.
         if case .archive(let moment) = source.kind, moment.index == moment.cluster.end.index {
@@ -121,20 +122,28 @@ struct NewClusterGate {
         let repeated = RepeatedChanges(from: passage.before, to: passage.after, in: data)
         for next in gate.continuations where next.cluster.id != own && passage.narrowedBy.contains(next.cluster.id) {
             let id = next.cluster.id.description
-            guard force || !next.isConcurrent else {
+            guard force || next.branch?.isConcurrent != true else {
                 throw .checkFailed(
                     "another cluster of this name with fewer rights began while this one ran, so it may be a trial",
                     details: [next.cluster.line],
                     remedy: "--ignore-erasures-of \(id) to keep the rights, or --force to narrow them")
             }
             StandardStreams.warn(
-                "the later cluster \(id) has narrowed the rights; if it was a trial, repeat with --ignore-erasures-of")
+                "the other cluster \(id) has narrowed the rights; if it was a trial, repeat with --ignore-erasures-of")
+            if next.isPresumed {
+                StandardStreams.warn(
+                    "the archive does not show where \(id) parted, so more may be narrowed than it has withdrawn since")
+            }
         }
         var outcome = GateOutcome(erased: erased, repeated: repeated)
-        for history in gate.continuations.compactMap(\.history) {
+        for next in gate.continuations where next.branch?.kinship != .probablyEarlier {
+            guard let history = next.history else { continue }
             let time = history.end.time
-            outcome.later += LaterChanges(from: passage.before, to: history.catalogue, at: time).lines
-            outcome.lacking.append(LaterChanges(from: passage.after, to: history.catalogue, at: time))
+            let later = LaterChanges(from: next.base ?? passage.before, to: history.catalogue, at: time)
+            var lacking = LaterChanges(from: passage.after, to: history.catalogue, at: time)
+            if next.base != nil { lacking.keep(objectsOf: later) }
+            outcome.later += later.lines
+            outcome.lacking.append(lacking)
         }
         gate.erasures.tell(erased: erased, at: passage.before.level)
         return outcome

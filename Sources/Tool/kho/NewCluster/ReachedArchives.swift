@@ -6,6 +6,7 @@ import Localization
 import NodeFiles
 import Recovery
 import Replay
+import Store
 import Undo
 
 /// The data with which a new cluster begins.
@@ -20,9 +21,11 @@ struct NewClusterSource {
     let kind: Kind
     let name: String
     let cluster: ClusterID
-    /// Its last entry that the old cluster has too. For an archive the time is zero.
+    /// Its last entry that the old cluster has too.
     var last: ArchivePoint
+    var descent: Descent?
 
+    var entry: Branch.Source { Branch.Source(last, of: cluster, descent: descent) }
     var isArchive: Bool { if case .archive = kind { true } else { false } }
 }
 
@@ -30,13 +33,14 @@ extension NewClusterSource {
     init(_ moment: FoundMoment) {
         self.init(
             kind: .archive(moment), name: moment.cluster.name, cluster: moment.cluster.id,
-            last: ArchivePoint(index: moment.index, time: .zero))
+            last: moment.cluster.source(at: moment.index).point)
     }
 
     init(_ kind: Kind, of former: FormerCluster) {
         self.init(
             kind: kind, name: former.name, cluster: former.id,
-            last: ArchivePoint(index: former.last.index, time: LogTime(milliseconds: former.time)))
+            last: ArchivePoint(index: former.last.index, time: LogTime(milliseconds: former.time)),
+            descent: former.descent)
     }
 }
 
@@ -44,8 +48,11 @@ extension NewClusterSource {
 /// configured. They are only listed here.
 struct ReachedArchives {
     private(set) var source: NewClusterSource
-    /// Those of the source's name that are not ignored, by the time of their ends.
+    /// Those of the source's name that are not ignored, by descent.
     private(set) var clusters: [ArchivedCluster] = []
+    /// Their ends and those of the ignored ones, for the new cluster's `Descent`.
+    private(set) var seen: [Descent.Relative] = []
+    private var branches: [Branch] = []
     /// Whether a node has entries that its cluster has replaced. They may be grants.
     private(set) var hasReplacedEntries: Bool = false
     private var inventories: [ArchiveInventory] = []
@@ -84,6 +91,8 @@ struct ReachedArchives {
             self.source.last.index = replaced.previous
             hasReplacedEntries = true
         }
+        seen = reach.clusters.filter { $0.name == source.name }.map { Descent.Relative($0.id, seen: $0.end.index) }
+        branches = Branch.all(besides: self.source.entry, among: clusters)
     }
 
     /// - Parameter isExpected: whether to warn even if the folder has no pieces, as when it is not mounted.
@@ -128,7 +137,7 @@ struct ReachedArchives {
     var own: ArchivedCluster? { clusters.first { $0.id == source.cluster } }
 
     /// Whether there is anything to read.
-    var hasLater: Bool { clusters.contains { follows($0.end, of: $0.id, since: source.last.time) } }
+    var hasLater: Bool { !branches.isEmpty || own.map { $0.end.index > source.last.index } == true }
 
     /// The last pieces that the nodes have noted and no folder has.
     var missingEnds: [NotedEnd] {
@@ -136,15 +145,14 @@ struct ReachedArchives {
             guard note.cluster != source.cluster else {
                 return note.last > max(source.last.index, own?.end.index ?? LogIndex(0))
             }
-            return clusters.contains { $0.id == note.cluster && $0.end.time > ownEnd && $0.end.index < note.last }
+            return branches.contains {
+                $0.cluster.id == note.cluster && $0.kinship != .probablyEarlier && $0.cluster.end.index < note.last
+            }
         }
     }
 
-    private var ownEnd: LogTime { max(source.last.time, own?.end.time ?? .zero) }
-
-    private func follows(_ point: ArchivePoint, of cluster: ClusterID, since time: LogTime) -> Bool {
-        cluster == source.cluster ? point.index > source.last.index : point.time > time
-    }
+    /// The source's cluster and those that may have replaced it, the newest last.
+    private var succession: [ClusterID] { [source.cluster] + branches.filter(\.isSuccessor).map(\.cluster.id) }
 
     // MARK: Telling
 
@@ -153,11 +161,13 @@ struct ReachedArchives {
     /// - Parameter config: the path of the node's configuration.
     func offerLaterSource(config: String, mayAsk: Bool) throws(CommandError) {
         var best: (inventory: ArchiveInventory, cluster: ClusterID, end: ArchivePoint)?
-        let counted = clusters.map(\.id)
-        for inventory in inventories.dropFirst(source.isArchive ? 1 : 0) {
-            for cluster in inventory.clusters where cluster.fork == nil && counted.contains(cluster.id) {
-                guard let end = cluster.periods.last?.end, follows(end, of: cluster.id, since: ownEnd) else { continue }
-                if end.time >= (best?.end.time ?? .zero) { best = (inventory, cluster.id, end) }
+        for id in succession {
+            var index = id == source.cluster ? source.last.index : LogIndex(0)
+            for inventory in inventories.dropFirst(source.isArchive ? 1 : 0) {
+                let cluster = inventory.clusters.first { $0.id == id && $0.fork == nil }
+                guard let end = cluster?.periods.last?.end, end.index > index else { continue }
+                best = (inventory, id, end)
+                index = end.index
             }
         }
         guard let best, let key else { return }
@@ -178,16 +188,16 @@ struct ReachedArchives {
 
     /// Says what may be back.
     func warnOfUnknown() {
-        var ends = clusters.filter { source.isArchive || !$0.pieces.isEmpty }.map(\.end)
-        guard !ends.isEmpty else {
+        let archived = clusters.filter { source.isArchive || !$0.pieces.isEmpty }
+        guard !archived.isEmpty else {
             return StandardStreams.warn(
                 """
                 no archive was found (--archive names one), so records that were erased after \(source.last.phrase) \
                 come back, and rights that were revoked since are in force again
                 """)
         }
-        ends.append(source.last)
-        let last = ends.max { $0.time < $1.time } ?? source.last
+        let later = archived.filter { $0.id != source.cluster || $0.end.time >= source.last.time }
+        let last = later.last { succession.contains($0.id) }?.end ?? source.last
         StandardStreams.warn(
             """
             the archive knows nothing after \(last.phrase): records that were erased since come back, and rights that \

@@ -5,8 +5,8 @@ import Store
 
 /// The erasures after a moment, which a restoration or an extraction of that moment repeats.
 ///
-/// Every cluster of the same name counts, since one that was restored has a new id. A dataset goes by its code, since
-/// one that was deleted and filled again has a new number.
+/// Every `Branch` counts, since a cluster that was restored has a new id. A dataset goes by its code, since one that
+/// was deleted and filled again has a new number.
 package struct LaterErasures: Sendable {
     /// One erased record.
     struct Erasure: Sendable {
@@ -44,40 +44,37 @@ package struct LaterErasures: Sendable {
     package private(set) var presumed: Int = 0
     /// The other clusters that erased while this one still ran. They are not its successors, and may be trials.
     package private(set) var concurrent: [ClusterID] = []
+    /// The other clusters whose descent the archive does not show. All their erasures count.
+    package private(set) var unplaced: [ClusterID] = []
 
     /// Reads all pieces after the index, and replays those parts that ask for erasures.
     package init(
         after index: LogIndex, of cluster: ArchivedCluster, among clusters: [ArchivedCluster], in scratch: String
     ) throws(ReplayError) {
-        let others: [ArchivedCluster] = clusters.filter { $0.name == cluster.name && $0.id != cluster.id }
-        var time: LogTime = cluster.backups.last { $0.point.index == index }?.point.time ?? .zero
-        if !others.isEmpty, time == .zero, index > LogIndex(0) {
-            try cluster.forEachEntry(after: index.previous, through: index) { time = $0.time }
-        }
-        try self.init(after: ArchivePoint(index: index, time: time), of: cluster, besides: others, in: scratch)
+        let branches = Branch.all(
+            besides: cluster.source(at: index), among: clusters.filter { $0.name == cluster.name })
+        try self.init(after: index, of: cluster, and: branches, in: scratch)
     }
 
     /// The same after an entry that the archive need not have, as it need not have the entry's cluster.
-    init(
-        after source: ArchivePoint, of cluster: ArchivedCluster?, besides others: [ArchivedCluster], in scratch: String
-    ) throws(ReplayError) {
-        if let cluster { try judge(requests(of: cluster, after: source.index, since: .zero), of: cluster, in: scratch) }
-        let time: LogTime = source.time
-        let end: LogTime = cluster?.end.time ?? time
-        for other in others where other.end.time > time {
-            let first: LogIndex = min(other.whole.start.index, other.pieces.first?.first.previous ?? LogIndex(.max))
-            let start: LogIndex = other.backups.last { $0.point.time <= time }?.point.index ?? first
-            if !other.reachesBack(to: time) {
-                gaps.append(Gap(cluster: other.id, indexes: LogIndex(0)...start, faults: []))
-            }
-            let asked: [Request] = requests(of: other, after: start, since: time)
-            if asked.contains(where: { $0.time < end }) { concurrent.append(other.id) }
+    init(after index: LogIndex, of cluster: ArchivedCluster?, and branches: [Branch], in scratch: String)
+        throws(ReplayError)
+    {
+        if let cluster { try judge(requests(of: cluster, after: index), of: cluster, in: scratch) }
+        for branch in branches {
+            let other = branch.cluster
+            let start = branch.start ?? other.firstArchived
+            if branch.start == nil { gaps.append(Gap(cluster: other.id, indexes: LogIndex(0)...start, faults: [])) }
+            let asked = requests(of: other, after: start)
+            if let end = branch.rivalEnd, asked.contains(where: { $0.time < end }) { concurrent.append(other.id) }
+            if branch.kinship == .probablyEarlier { gaps.removeAll { $0.cluster == other.id } }
+            if branch.kinship == .probablyEarlier || branch.kinship == .possiblyLater { unplaced.append(other.id) }
             try judge(asked, of: other, in: scratch)
         }
     }
 
     /// Reads one sound piece for each entry, and notes the gaps.
-    private mutating func requests(of cluster: ArchivedCluster, after start: LogIndex, since: LogTime) -> [Request] {
+    private mutating func requests(of cluster: ArchivedCluster, after start: LogIndex) -> [Request] {
         var (found, read): ([Request], LogIndex) = ([], start)
         var faults: [(fault: ArchiveFault, last: LogIndex)] = []
         func gap(through end: LogIndex) -> [Gap] {
@@ -89,7 +86,7 @@ package struct LaterErasures: Sendable {
             do throws(ArchiveFault) {
                 let content: PieceContent = try cluster.read(piece)
                 gaps += gap(through: piece.first.previous)
-                for entry in content.entries where entry.index > read && entry.time > since {
+                for entry in content.entries where entry.index > read {
                     let operations: [WriteOperation] = entry.kind == .command ? Command.erasures(entry.payload) : []
                     if !operations.isEmpty { found.append((entry.index, entry.time, operations)) }
                 }

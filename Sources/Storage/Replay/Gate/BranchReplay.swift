@@ -1,0 +1,101 @@
+import Catalogue
+import Core
+import Store
+
+/// Collects the catalogues that a branch has had. It replays only as far as the last change, one state at a time.
+struct BranchReplay {
+    let branch: Branch
+    /// Among them its ancestors are sought.
+    let clusters: [ArchivedCluster]
+    let scratch: String
+
+    /// Nil if the catalogue with which the branch began cannot be found.
+    func history(endingWith last: LaterHistory) throws(ReplayError) -> CatalogueHistory? {
+        let cluster = branch.cluster
+        let start = branch.start ?? cluster.firstArchived
+        let isFromFounding = branch.start == nil || start == cluster.beginning
+        if !isFromFounding, last.catalogue.policyIndex <= start { return CatalogueHistory(last.catalogue) }
+        var history = try base(at: start).map(CatalogueHistory.init)
+        guard history != nil || branch.kinship == .probablyEarlier else { return nil }
+
+        // Between two versions that are known, one change hides nothing.
+        var changes = 0
+        func add(_ catalogue: Catalogue) {
+            if history == nil { history = CatalogueHistory(catalogue) }
+            history?.append(catalogue, skipsVersions: changes > 1)
+            changes = 0
+        }
+        var replay: ArchiveReplay?
+        for index in cluster.catalogueEntries(after: start) where index <= last.end.index {
+            if let before = try Self.catalogue(at: index.previous, of: cluster, by: &replay, in: scratch) {
+                add(before)
+            }
+            changes += 1
+        }
+        add(last.catalogue)
+        replay = nil
+        if let (id, index) = branch.parting, last.catalogue.policyIndex > start {
+            history?.common = try catalogue(at: index, of: id)
+        }
+        return history
+    }
+
+    /// The catalogue at the branch's start, or else the nearest before it.
+    private func base(at start: LogIndex) throws(ReplayError) -> Catalogue? {
+        let cluster = branch.cluster
+        var places = start == cluster.beginning ? [] : [(cluster.id, start)]
+        if branch.kinship == .parted {
+            places += cluster.descent?.ancestors.map { ($0.cluster, $0.inherited) } ?? []
+        } else if start.rawValue > Founding.gap {
+            places += clusters.map { ($0.id, LogIndex(start.rawValue - Founding.gap)) }
+        }
+        for (id, index) in places { if let found = try catalogue(at: index, of: id) { return found } }
+        return nil
+    }
+
+    private func catalogue(at index: LogIndex, of id: ClusterID) throws(ReplayError) -> Catalogue? {
+        guard let cluster = clusters.first(where: { $0.id == id }) else { return nil }
+        var replay: ArchiveReplay?
+        return try Self.catalogue(at: index, of: cluster, by: &replay, in: scratch)
+    }
+
+    /// Advances the replay, or begins another. Nil if a gap or a fault is in the way.
+    private static func catalogue(
+        at index: LogIndex, of cluster: ArchivedCluster, by replay: inout ArchiveReplay?, in scratch: String
+    ) throws(ReplayError) -> Catalogue? {
+        for _ in 0..<(replay == nil ? 1 : 2) {
+            let found = try ReplayError.unlessFaulty { () throws(ReplayError) -> Catalogue? in
+                if replay == nil { replay = try ArchiveReplay(cluster, toward: index, in: scratch) }
+                try replay?.advance(through: index)
+                return try replay?.state.catalogue()
+            }
+            if let found { return found }
+            replay = nil
+        }
+        return nil
+    }
+}
+
+extension ArchivedCluster {
+    /// The entries that ask for a change of the catalogue, ascending. Every node's piece counts, since they may
+    /// disagree.
+    func catalogueEntries(after start: LogIndex) -> [LogIndex] {
+        var found: Set<LogIndex> = []
+        for piece in pieces where piece.last > start {
+            for entry in (try? read(piece))?.entries ?? [] where entry.index > start && entry.kind == .command {
+                if Self.changesCatalogue(try? Command(decoding: entry.payload)) { found.insert(entry.index) }
+            }
+        }
+        return found.sorted()
+    }
+
+    /// True also for a command that this release cannot read.
+    private static func changesCatalogue(_ command: Command?) -> Bool {
+        guard let command else { return true }
+        switch command {
+        case .catalogue, .catalogueChanges, .act: return true
+        case .byToken(_, let inner): return changesCatalogue(inner)
+        default: return false
+        }
+    }
+}
