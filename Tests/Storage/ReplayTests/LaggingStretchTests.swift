@@ -36,7 +36,7 @@ import Testing
     }
 
     /// The clock is 1,000 s ahead from entry 21 on, and is corrected after so many entries.
-    @Test(arguments: [(wrong: 2, beats: 2), (wrong: 90, beats: 200)])
+    @Test(arguments: [(wrong: 2, beats: 2), (wrong: 90, beats: 4), (wrong: 90, beats: 200)])
     func everyTimeOfAStandstillIsRefused(wrong: UInt64, beats: Int) throws {
         let archive = try TestArchive()
         try archive.fill(through: 20)
@@ -56,8 +56,9 @@ import Testing
             #expect(cluster.misdatedStretch(at: moment)?.end.index == end, "\(seconds) s before its time")
             #expect(throws: ReplayError.self) { try cluster.index(at: moment) }
         }
+        guard archive.last > end else { return }
         #expect(try cluster.index(at: archive.time(of: 1)) == LogIndex(1))
-        if archive.last > end { #expect(try cluster.index(at: .time(cluster.end.time)) == archive.last) }
+        #expect(try cluster.index(at: .time(cluster.end.time)) == archive.last)
     }
 
     @Test func aTimeInAnOutageThatWasJumpedMeansTheEntryBeforeIt() throws {

@@ -105,6 +105,8 @@ import Testing
         try archive.piece(11...20)
         try archive.piece(31...40)
         #expect(try gate(after: LogIndex(15), of: archive).continuations.map(\.hidesChanges) == [false])
+        let end = Descent.Relative(archive.cluster, seen: archive.last)
+        #expect(try gate(after: LogIndex(15), of: archive).limited(end)?.seen == LogIndex(20))
         try archive.change(.principal, ["agency": "b", "code": "sys"], verb: .deactivate)
         try archive.piece(41...41)
         #expect(try gate(after: LogIndex(15), of: archive).continuations.map(\.hidesChanges) == [true])

@@ -30,6 +30,12 @@ import Testing
         #expect(RestoreSource.newest(of: []) == nil)
     }
 
+    @Test func aSuccessorWinsDespiteItsTimeUnlessTheNodeWentOn() {
+        let rewound = RestoreSource(cluster: "b", index: 1 << 32 + 95, time: 1, replaced: ["a": 90])
+        #expect(RestoreSource.newest(of: [source("n1", index: 90, time: 5), rewound]) == rewound)
+        #expect(RestoreSource.newest(of: [source("n1", index: 91, time: 5), rewound])?.node == "n1")
+    }
+
     @Test func aLongerLogOfAnEarlierLeaderIsNotTheNewest() {
         let newest = source("n1", term: 3, index: 90, time: 7)
         #expect(RestoreSource.newest(of: [source("n2", term: 2, index: 99, time: 7), newest]) == newest)

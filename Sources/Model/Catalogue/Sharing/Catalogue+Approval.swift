@@ -155,12 +155,17 @@ extension Catalogue {
 }
 
 extension Agreement {
-    /// Whether it grants less than the old one, and nothing more. Last days and references are not compared.
+    /// Whether it grants less than the old one, and nothing more. Last days are not compared.
     fileprivate func narrows(apartFromItsEnd old: Agreement) -> Bool {
         func isWithin(_ a: Agreement, _ b: Agreement) -> Bool {
             a.actions.isSubset(of: b.actions) && a.fields.subtracting(b.fields).isEmpty
                 && (a.recordsADay ?? .max) <= (b.recordsADay ?? .max) && (a.from ?? .zero) >= (b.from ?? .zero)
                 && b.condition.map { a.condition?.includes($0) == true } != false
+        }
+        // A file of an earlier letter would take back what a later one has given.
+        let letters = [old.reference, old.extended?.isBySteward == false ? old.pastReferences.last : old.reference]
+        guard letters.contains(where: { $0.map { Array($0.utf8) } == reference.map { Array($0.utf8) } }) else {
+            return false
         }
         return consumer == old.consumer && purpose.utf8.elementsEqual(old.purpose.utf8) && isWithin(self, old)
             && !isWithin(old, self)

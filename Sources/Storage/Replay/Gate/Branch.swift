@@ -46,15 +46,24 @@ package struct Branch: Sendable {
     /// Whether it began while the source's cluster still ran.
     package var isConcurrent: Bool { rivalEnd.map { cluster.whole.start.time < $0 } ?? false }
 
+    /// Whether it is an older generation that has ended, so that its backups may have expired before its pieces.
+    package var isBygone: Bool { kinship == .probablyEarlier && rivalEnd == nil }
+
     /// Those of the clusters that have such entries, in the same order.
     package static func all(besides source: Source, among clusters: [ArchivedCluster]) -> [Branch] {
         let own = clusters.first { $0.id == source.cluster }
-        return clusters.filter { $0.id != source.cluster }.compactMap { Branch($0, besides: source, of: own) }
+        let inferred = own?.inferredAncestors(among: clusters) ?? [:]
+        return clusters.filter { $0.id != source.cluster }.compactMap {
+            Branch($0, besides: source, of: own, inferredParting: inferred[$0.id])
+        }
     }
 
-    private init?(_ cluster: ArchivedCluster, besides source: Source, of own: ArchivedCluster?) {
+    private init?(
+        _ cluster: ArchivedCluster, besides source: Source, of own: ArchivedCluster?, inferredParting: LogIndex?
+    ) {
         let descent = source.descent ?? own?.descent
-        let known = descent?[cluster.id]
+        let known =
+            descent?[cluster.id] ?? inferredParting.map { Descent.Relative(cluster.id, inherited: $0, seen: $0) }
         if let known, known.seen >= cluster.end.index { return nil }
         self.cluster = cluster
         start = known?.seen ?? cluster.beginning
@@ -66,6 +75,8 @@ package struct Branch: Sendable {
         let theirs = cluster.descent?[source.cluster]
         if let theirs, theirs.inherited >= index {
             kinship = .descendant
+        } else if inferredParting != nil, cluster.end.time <= source.point.time {
+            kinship = .probablyEarlier
         } else if known != nil || cluster.descent?.cluster == cluster.id {
             kinship = .parted
         } else {
@@ -75,7 +86,7 @@ package struct Branch: Sendable {
         let end = max(source.point.time, own?.end.time ?? .zero)
         let knewTheEnd = theirs.map { $0.seen >= max(index, own?.end.index ?? index) } ?? false
         let isAncestor = known.map { $0.inherited > LogIndex(0) } ?? false
-        let isYounger = cluster.end.index.rawValue / Founding.gap > index.rawValue / Founding.gap
+        let isYounger = cluster.generation > index.rawValue / Founding.gap
         rivalEnd = knewTheEnd || isAncestor || kinship == .probablyEarlier && !isYounger ? nil : end
         isSuccessor = knewTheEnd || known == nil && cluster.end.time > end
     }

@@ -16,7 +16,10 @@ struct BranchReplay {
         let isFromFounding = branch.start == nil || start == cluster.beginning
         if !isFromFounding, last.catalogue.policyIndex <= start { return CatalogueHistory(last.catalogue) }
         var history = try base(at: start).map(CatalogueHistory.init)
-        guard history != nil || branch.kinship == .probablyEarlier else { return nil }
+        let entries = cluster.catalogueEntries(after: start)
+        // Its first backup will do, if no change precedes that.
+        let beginsUnchanged = cluster.firstArchived <= start && entries.allSatisfy { $0 > cluster.whole.start.index }
+        guard history != nil || beginsUnchanged || branch.kinship == .probablyEarlier else { return nil }
 
         // Between two versions that are known, one change hides nothing.
         var changes = 0
@@ -26,7 +29,7 @@ struct BranchReplay {
             changes = 0
         }
         var replay: ArchiveReplay?
-        for index in cluster.catalogueEntries(after: start) where index <= last.end.index {
+        for index in entries where index <= last.end.index {
             if let before = try Self.catalogue(at: index.previous, of: cluster, by: &replay, in: scratch) {
                 add(before)
             }

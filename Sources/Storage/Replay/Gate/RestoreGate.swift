@@ -69,6 +69,17 @@ package struct RestoreGate: Sendable {
         }
     }
 
+    /// Moves a cluster's end back to its first gap, so that a later restoration with a better archive reads on there.
+    /// Nil if its beginning is missing.
+    package func limited(_ end: Descent.Relative) -> Descent.Relative? {
+        var unread = erasures.gaps.filter { $0.cluster == end.cluster }.map(\.indexes.lowerBound)
+        for next in continuations where next.cluster.id == end.cluster && next.branch?.isBygone != true {
+            if next.hidesChanges { unread.append(next.history?.end.index.next ?? LogIndex(0)) }
+        }
+        guard let first = unread.min() else { return end }
+        return first > LogIndex(0) ? Descent.Relative(end.cluster, seen: first.previous) : nil
+    }
+
     /// Removes the erased records and narrows the rights. The state cannot advance afterwards.
     package func pass(_ state: ScratchState) throws(ReplayError) -> Passage {
         let before = try state.catalogue()

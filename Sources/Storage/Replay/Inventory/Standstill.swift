@@ -27,9 +27,9 @@ struct Standstill {
                 let last = try? cluster.lastEntry(by: still, in: period)
             else { continue }
             let stretch = ArchivePeriod(start: before.index < entry.index ? before : entry, end: last)
-            // It may still go on, or the nodes may have been down for a part of it.
-            let takesJumpBack = still.milliseconds - next.milliseconds <= jump || last.index == period.end.index
-            if jump > 3 * Self.beat, takesJumpBack { return stretch }
+            // Its length is unknown if it still goes on, or if the nodes were down for a part of it.
+            if last.index == period.end.index { return stretch }
+            if jump > 3 * Self.beat, still.milliseconds - next.milliseconds <= jump { return stretch }
             var length = Self.beat
             _ = try? cluster.forEachEntry(after: before.index, through: last.index) {
                 if $0.kind == .time { length += Self.beat }

@@ -12,8 +12,8 @@ struct RestoreSource: Equatable {
     var index: Int64
     /// The time of the last entry, in milliseconds since 1970.
     var time: Int64
-    /// The clusters that the archive shows to have a successor.
-    var replaced: [String] = []
+    /// The clusters that the archive shows to have a successor, each with the last index that it knew.
+    var replaced: Document = .null
 
     /// The source that ends last. A node wins over an archive that ends with the same entry, since it needs no replay.
     static func newest(of sources: [RestoreSource]) -> RestoreSource? {
@@ -24,7 +24,7 @@ struct RestoreSource: Equatable {
         guard let archive = sources.first(where: { $0.node == nil }) else { return node }
         guard let node else { return archive }
         if archive.cluster == node.cluster { return archive.index > node.index ? archive : node }
-        if archive.replaced.contains(node.cluster) { return archive }
+        if let known = archive.replaced[node.cluster]?.int, node.index <= known { return archive }
         // Each restoration adds 2^32 to the indexes, also one that sets the time back.
         return node.index >> 32 <= archive.index >> 32 && archive.time > node.time ? archive : node
     }
@@ -37,7 +37,7 @@ struct RestoreSource: Equatable {
     /// - Throws: if two clusters ran at the same time, since the later one may be a trial.
     static func archive(in list: Document, named name: String, former: [String]) throws(CommandError) -> RestoreSource?
     {
-        let replaced = list["replaced"]?.array?.compactMap(\.string) ?? []
+        let replaced = list["replaced"] ?? .null
         var periods: [(start: Int64, end: RestoreSource)] = []
         for row in list["periods"]?.array ?? [] where row["cluster"]?.string == name && row["state"] != "gap" {
             guard let id = row["clusterID"]?.string, let index = row["lastIndex"]?.int,
@@ -46,7 +46,8 @@ struct RestoreSource: Equatable {
             else { continue }
             periods.append((start, RestoreSource(cluster: id, index: index, time: time, replaced: replaced)))
         }
-        for old in [former, replaced] where periods.contains(where: { !old.contains($0.end.cluster) }) {
+        for old in [former, replaced.members?.map(\.name) ?? []]
+        where periods.contains(where: { !old.contains($0.end.cluster) }) {
             periods.removeAll { old.contains($0.end.cluster) }
         }
         guard let newest = periods.map(\.end).max(by: { ($0.time, $0.index) < ($1.time, $1.index) }) else { return nil }

@@ -30,13 +30,17 @@ extension ArchiveCommand {
             let faults: [Document] = inventory.faults.map {
                 ["file": .string($0.path), "fault": .string($0.reason.description)]
             }
-            let replaced = clusters.filter { old in clusters.contains { $0.succeeds(old) } }
+            let replaced = clusters.compactMap { old in
+                old.lastIndex(replacedByOneOf: clusters).map {
+                    Document.Member(old.id.description, .int(Int64(clamping: $0.rawValue)))
+                }
+            }
             let usage: KeyReport = .init(inventory.key, in: inventory.folder, opensAll: keys)
             var report: Report = .init(
                 schema: "kho.archive.list/1",
                 body: [
                     "periods": .array(clusters.flatMap(Self.rows)), "faults": .array(faults), "keys": usage.document,
-                    "replaced": .array(replaced.map { .string($0.id.description) }),
+                    "replaced": .object(replaced),
                 ], rows: "periods",
                 columns: [
                     .init("CLUSTER ID", "clusterID"), .init("STATE", "state", .words),

@@ -49,7 +49,7 @@ struct ArchiveRestoration {
         }
         restore.laterMembers = gate.laterMembership?.members ?? []
         restore.earlierTerms = outcome.files
-        restore.seen = archives.seen
+        restore.seen = gate.seen
         if gate.laterMembership == nil, restore.former.membership.members != asked.last?.members {
             try await ask([restore.former.membership])
         }

@@ -102,7 +102,7 @@ extension NodeCommand {
                 recovery.passed = state
                 recovery.earlierTerms = passed.files
             }
-            recovery.seen = archives.seen
+            recovery.seen = gate.seen
             let clock = options.clock(after: found)
             guard !options.dryRun else {
                 let report = NewClusterOptions.dryReport("kho.node.recover/1", found, node: configuration.name)

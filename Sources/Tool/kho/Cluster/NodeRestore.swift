@@ -77,7 +77,7 @@ extension NodeCommand {
             }
             restore.laterMembers = gate.laterMembership?.members ?? []
             restore.earlierTerms = outcome.files
-            restore.seen = archives.seen
+            restore.seen = gate.seen
             let report = try ArchiveScratch.finishing(in: folder) { () throws(CommandError) in
                 try carryOut(restore, configuration, bar)
             }

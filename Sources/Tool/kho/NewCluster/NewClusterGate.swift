@@ -4,6 +4,7 @@ import Core
 import Localization
 import Recovery
 import Replay
+import Store
 
 /// The `RestoreGate` with its refusals and warnings. `kho node restore` and `recover` both end here.
 struct NewClusterGate {
@@ -56,6 +57,9 @@ struct NewClusterGate {
         gate.continuations.first { $0.cluster.id == archives.source.cluster }?.history?.membership
     }
 
+    /// How far the new cluster has taken each relative into account.
+    var seen: [Descent.Relative] { archives.ends.compactMap(gate.limited) }
+
     // MARK: Gaps
 
     /// `--force` passes both the old members' answers and the gaps, so a refusal for the former names both.
@@ -74,7 +78,8 @@ struct NewClusterGate {
     /// Describes what is missing or damaged after the source. Between backups without an archive nothing is missing.
     private var gaps: [Message] {
         let source = archives.source
-        let earlier = gate.continuations.filter { $0.branch?.kinship == .probablyEarlier }.map(\.cluster.id)
+        let earlier = gate.continuations.compactMap(\.branch)
+            .filter { $0.isBygone || !$0.isSuccessor && $0.cluster.pieces.isEmpty }.map(\.cluster.id)
         let archived = archives.clusters.filter { source.isArchive || !$0.pieces.isEmpty }.map(\.id)
             .filter { !earlier.contains($0) }
         var lines: [Message] = archives.missingEnds.map(\.line)

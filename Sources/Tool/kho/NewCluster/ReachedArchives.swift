@@ -50,8 +50,8 @@ struct ReachedArchives {
     private(set) var source: NewClusterSource
     /// Those of the source's name that are not ignored, by descent.
     private(set) var clusters: [ArchivedCluster] = []
-    /// Their ends and those of the ignored ones, for the new cluster's `Descent`.
-    private(set) var seen: [Descent.Relative] = []
+    /// Their ends and those of the ignored ones.
+    private(set) var ends: [Descent.Relative] = []
     private var branches: [Branch] = []
     /// Whether a node has entries that its cluster has replaced. They may be grants.
     private(set) var hasReplacedEntries: Bool = false
@@ -91,7 +91,7 @@ struct ReachedArchives {
             self.source.last.index = replaced.previous
             hasReplacedEntries = true
         }
-        seen = reach.clusters.filter { $0.name == source.name }.map { Descent.Relative($0.id, seen: $0.end.index) }
+        ends = reach.clusters.filter { $0.name == source.name }.map { Descent.Relative($0.id, seen: $0.end.index) }
         branches = Branch.all(besides: self.source.entry, among: clusters)
     }
 
