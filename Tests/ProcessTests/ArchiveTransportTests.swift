@@ -150,7 +150,8 @@ extension ProcessTests {
         defer { folder.remove() }
         let (ends, log): (String, String) = (folder.path + "/ends/pieces/c", folder.path + "/calls")
         try FileAccess.makeFolders(ends)
-        try FileAccess.create(folder.path + "/rclone", Array("#!/bin/sh\necho \"$*\" >>\(log)\n".utf8), mode: 0o755)
+        let noting = "#!/bin/sh\necho \"no head: $RCLONE_S3_NO_HEAD $*\" >>\(log)\n"
+        try FileAccess.create(folder.path + "/rclone", Array(noting.utf8), mode: 0o755)
         func calls(for node: String) -> [Substring] {
             ((try? Files.text(log)) ?? "").split(separator: "\n").filter { $0.hasSuffix("/" + node) }
         }
@@ -169,7 +170,26 @@ extension ProcessTests {
         for node in ["n1", "n2"] { try Files.write("2", to: ends + "/" + node) }
         try await wait(for: "the next round", seconds: 20) { !calls(for: "n2").isEmpty }
         #expect(calls(for: "n1").count == 1)
-        #expect(calls(for: "n1").first?.contains("--s3-no-head") == true)
+        #expect(calls(for: "n1").first?.hasPrefix("no head: true") == true)
+        #expect(calls(for: "n1").first?.contains("--s3-no-head") == false, "rclone 1.53 refuses the option")
+    }
+
+    @Test(.enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"))
+    func aFileThatAFolderCannotSyncStaysInTheOutbox() throws {
+        let folder = try TemporaryFolder(prefix: "kho-sync")
+        defer { folder.remove() }
+        let (outbox, far) = (folder.path + "/near/outbox/pieces", folder.path + "/far")
+        for path in [outbox, far] { try FileAccess.makeFolders(path) }
+        try Files.write("whole", to: outbox + "/1-2.piece")
+        try FileAccess.create(folder.path + "/sync", Array("#!/bin/sh\necho \"$*\"; exit 1\n".utf8), mode: 0o755)
+        var environment = ["KHO_ARCHIVE_FOLDER": folder.path + "/near", "KHO_ARCHIVE_TO": far]
+        environment["PATH"] = folder.path + ":/usr/bin:/bin"
+        let failed = try ChildProcess.run(Self.transport, ["send", "--once"], environment: environment)
+        #expect(failed.output.hasPrefix("\(far)/pieces/1-2.piece \(far)/pieces \(far)\n"))
+        #expect(Files.names(in: outbox) == ["1-2.piece"])
+        environment["PATH"] = "/usr/bin:/bin"
+        #expect(try ChildProcess.run(Self.transport, ["send", "--once"], environment: environment).status == 0)
+        #expect(Files.names(in: outbox).isEmpty)
     }
 
     @Test(
