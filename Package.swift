@@ -395,7 +395,7 @@ let testTargets: [Target] = [
         ]),
     tests(
         "Tests/Tool/DeployTests",
-        uses: ["Deploy", "Console", "Localization", "NodeFiles", "Configuration", "Core", "TestSeed"]),
+        uses: ["Deploy", "Authority", "Console", "Localization", "NodeFiles", "Configuration", "Core", "TestSeed"]),
     tests("Tests/Tool/DemoDataTests", uses: ["DemoData"]),
 
     // HTTP.

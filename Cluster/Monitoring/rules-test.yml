@@ -66,8 +66,8 @@ tests:
           - exp_labels: {severity: critical, job: kho, instance: n1}
             exp_annotations:
               summary: n1 does not answer
-              cause: khod or its machine has stopped, or its metrics port is not reached from here
-              command: "on n1: systemctl status 'khod*'"
+              cause: khod, kho-http or the machine has stopped, or its metrics port is not reached from here
+              command: "on n1: systemctl status 'kho*'"
 
   - name: no majority
     interval: 30s

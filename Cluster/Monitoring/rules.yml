@@ -9,8 +9,8 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: "{{ $labels.instance }} does not answer"
-          cause: khod or its machine has stopped, or its metrics port is not reached from here
-          command: "on {{ $labels.instance }}: systemctl status 'khod*'"
+          cause: khod, kho-http or the machine has stopped, or its metrics port is not reached from here
+          command: "on {{ $labels.instance }}: systemctl status 'kho*'"
 
       - alert: KhoNodeNotReady
         expr: kho_ready == 0

@@ -13,7 +13,8 @@ power_on() {
     done
 }
 
-# write_file [NAME…]: the example with this test's addresses, and without these nodes.
+# write_file [NAME…]: the example with this test's addresses, and without these nodes. The machines share
+# the loopback address, so it has one kho-http.
 write_file() {
     local name
     kho deploy --example >cluster.toml
@@ -21,7 +22,7 @@ write_file() {
         sed -i -E "s/^((storage|query)\.$name) = .*/\1 = \"${address[$name]}\"/" cluster.toml
     done
     sed -i -E 's#^packages = .*#packages = "./packages"#; s#s3://s3.dr.example#s3+http://127.0.2.1:8333#
-        s/^# (ssh_user|storage.encryption)/\1/' cluster.toml
+        s/^# (ssh_user|storage.encryption)/\1/; /^public.q2/d; s/^public.q1/http.q1/' cluster.toml
     for name; do sed -i "/^[a-z]*\.$name = /d" cluster.toml; done
 }
 
@@ -79,6 +80,22 @@ leaves_alone() {
     diff <(echo "$before") <(snapshot) >>"$scratch/last" || failed "${*:3} has changed something"
 }
 
+# ends_with STATUS COMMAND…: as `shown`, for another status than 0.
+ends_with() {
+    local status=0
+    "${@:2}" </dev/null 2>&1 | tee "$scratch/last" || status=$?
+    [ $status = "$1" ] || failed "${*:2} ends with $status, not $1"
+}
+
+# shorten NAME DAYS: gives a node a certificate that expires so soon.
+shorten() {
+    expect kho cert node --dir secrets --name "$1" --host "${address[$1]}" --days "$2"
+    cat "secrets/$1.key" >"$machines/$1/var/lib/kho/keys/$1.key"
+    cat "secrets/$1.crt" >"$machines/$1/etc/kho/$1.crt"
+    rm "secrets/$1".{crt,key}
+}
+is_renewed() { expect openssl x509 -in "$machines/$1/etc/kho/${2:-$1}.crt" -checkend $((300 * 86400)); }
+
 is_deployed() {
     leaves_alone 0 "nothing to do" kho deploy
     until_done kho cluster health
@@ -109,6 +126,16 @@ deploy_six() {
     write_file
     write_credentials "$secret"
     shown kho deploy --yes
+    fill
+}
+
+# The same for n1 and q1.
+deploy_two() {
+    power_on n1 q1
+    small n1 q1
+    write_credentials "$secret"
+    shown kho deploy --yes
+    query=${address[q1]}
     fill
 }
 

@@ -31,7 +31,7 @@ import Testing
         let findings = try succeed(Self.analyze, ["verify", "--man=no"] + units)
         #expect(findings.isEmpty, "\(findings)")
         // Tenths: a unit that loses a part of its sandbox has more.
-        for unit in units where ["d", "http", "stewards"].contains(where: { unit.hasSuffix($0 + ".service") }) {
+        for unit in units where ["d", "http"].contains(where: { unit.hasSuffix($0 + ".service") }) {
             try succeed(Self.analyze, ["security", "--offline=true", "--no-pager", "--threshold=18", unit])
         }
     }

@@ -64,6 +64,7 @@ nav:
       - reference/storage.md
       - reference/by-hand.md
       - reference/recovery-by-hand.md
+      - reference/sign-on-by-hand.md
       - reference/compatibility.md
       - reference/limits.md
       - reference/performance.md

@@ -28,12 +28,7 @@ shown kho deploy --yes --remove q3
 ! on q3 systemctl is-enabled khod >"$scratch/last" || failed "q3 would start again"
 
 say "certificates are renewed, and no node restarts"
-for name in n1 q1; do
-    expect kho cert node --dir secrets --name "$name" --host "${address[$name]}" --days 41
-    cat "secrets/$name.key" >"$machines/$name/var/lib/kho/keys/$name.key"
-    cat "secrets/$name.crt" >"$machines/$name/etc/kho/$name.crt"
-    rm "secrets/$name".{crt,key}
-done
+for name in n1 q1; do shorten $name 41; done
 expect kho cert renew admin --dir secrets --days 41
 before=$(processes n1 q1)
 shown kho deploy --yes

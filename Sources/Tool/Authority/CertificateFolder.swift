@@ -28,7 +28,10 @@ package struct CertificateFolder {
     }
 
     private var noAuthority: CommandError {
-        .file("\(path) contains no authority (ca.crt, ca.key)", remedy: "--dir with the directory of the certificates (kho start: kho-data/certificates), or for a new cluster kho cert ca --cluster NAME --dir \(shell: path)")
+        if path == Self.usualPath, CertificateFolder("secrets").isDeployed {
+            return .file("\(path) contains no authority (ca.crt, ca.key)", remedy: .verbatim("--dir secrets"))
+        }
+        return .file("\(path) contains no authority (ca.crt, ca.key)", remedy: "--dir with the directory of the certificates (kho start: kho-data/certificates), or for a new cluster kho cert ca --cluster NAME --dir \(shell: path)")
     }
 
     package func authority() throws(CommandError) -> CertificateAuthority {
@@ -50,6 +53,21 @@ package struct CertificateFolder {
                     : "copy ca.key from the directory in which kho cert ca --next was run; if that key is lost, remove the new authority from ca.crt and begin again")
         }
         return authority
+    }
+
+    /// The older authority of `ca.crt`, if it is still valid and `kho cert ca --next` has kept its key.
+    package func supersededAuthority() -> CertificateAuthority? {
+        let (folder, name) = SymbolicLinks.split(SymbolicLinks.file(at: key("ca")))
+        let copies = ((try? SystemDisk.shared.names(in: folder)) ?? []).filter { $0.hasPrefix(name + ".old") }
+        let all = copies.compactMap {
+            try? CertificateAuthority(certificate: text(certificate("ca")), key: text("\(folder)/\($0)"))
+        }
+        return all.first { $0.isSuperseded && $0.listed.end > WallClock.now() }
+    }
+
+    /// Whether it is the secrets directory of `kho deploy`, which keeps no certificate of a machine.
+    package var isDeployed: Bool {
+        SymbolicLinks.resolved(path)?.hasSuffix("/secrets") == true && FileAccess.exists(path + "/backup.key")
     }
 
     /// The names of the `.crt` files, sorted.

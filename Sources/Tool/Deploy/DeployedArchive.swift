@@ -40,7 +40,8 @@ package struct DeployedArchive {
             ("RCLONE_CONFIG_\(Store.remote)_\($0.name)".uppercased(), $0.value)
         }
         let program = try Program(
-            ["bash", "-c", mounting, store.target], environment: Dictionary(uniqueKeysWithValues: variables))
+            ["bash", "-c", mounting, store.target], environment: Dictionary(uniqueKeysWithValues: variables),
+            seconds: 120)
         while program.status == nil, !program.output.hasSuffix("\n") { usleep(20_000) }
         guard program.status == nil else {
             var error = CommandError.file("the store cannot be mounted", remedy: "apt-get install rclone fuse3")

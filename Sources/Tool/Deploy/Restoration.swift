@@ -40,6 +40,11 @@ package struct Restoration {
             let voters = file.voters.map(\.name)
             file.active = site ?? file.active
             try checkArguments(file)
+            file.signOn?.registersIssuer = false
+            do { try file.checkProxyFiles() } catch let error as CommandError {
+                StandardStreams.warn(error.message)
+                file.signOn = nil
+            }
             let session = try await Session(file, for: .restore(force: force), isDryRun: isDryRun)
             var consent = Session.Consent(isDryRun: isDryRun, yes: confirmation != nil)
             if target == nil, isRestored(session) {
@@ -55,8 +60,14 @@ package struct Restoration {
                 StandardStreams.say("\(name) serves clients at \(Endpoint(host: node.host, port: Reach.clientPort))")
             }
             guard !isDryRun else { return }
+            // Without --cluster, a person has been asked whether the old cluster is lost.
+            if session.isTrial, confirmation != nil, try await session.findsOriginalLost() {
+                StandardStreams.note("the old cluster neither answers nor archives, so this one takes over the archive")
+                session.isOriginalLost = true
+                _ = try await session.converge(consent)
+            }
             try session.writeHandouts()
-            session.warnOfOldData()
+            session.warnOfRest()
             StandardStreams.say("the cluster serves from site \(file.active)")
         }
     }
@@ -115,7 +126,7 @@ package struct Restoration {
     /// Chooses the source, asks, and gives one machine the new cluster's data. False after a dry run.
     private func begin(in session: Session, at target: Moment?, _ consent: Session.Consent) async throws -> Bool {
         let file = session.file
-        let first = file.voters[0].name
+        let first = file.voters.filter { !session.found.absent.contains($0) }[0].name
         let survivors = session.found.own.filter { !$0.node.isQuery }.map(\.name)
         let preparation = Plan(preparing: [first] + survivors, in: try session.situation())
         let canRead = session.found.machines.contains {
@@ -143,10 +154,13 @@ package struct Restoration {
             try checkName(readLine()?.trimmed ?? "", file)
         }
         let founder = source?.node ?? first
+        let wasArchived = session.found.isArchived
+        let trial = session.isTrial ? session.found.clusterID : nil
         try found(on: founder, from: source, in: session)
         try activate(file)
         // The new cluster knows only the cluster of its data as a predecessor, which need not be the one that ran last.
         let others = session.found.machines.filter { $0.cluster != nil && $0.name != founder }.map(\.name)
+        if !wasArchived { try session.withholdArchive(droppingTrial: trial) }
         try await session.run((others.isEmpty ? [] : [.setAside(others)]) + [.start([founder])])
         if source?.node != nil {
             StandardStreams.note("when the cluster is healthy, delete /var/lib/kho/data/lost on \(founder)")
@@ -259,7 +273,7 @@ package struct Restoration {
 
 extension Program {
     /// The answer of a command with `-o json`. A login script may have written lines before it.
-    fileprivate var document: Document? {
+    var document: Document? {
         try? JSONReader.document(Array(output.utf8.drop { $0 != UInt8(ascii: "{") }), file: "")
     }
 }

@@ -40,9 +40,11 @@ private func checkClusterFile(_ bytes: [UInt8]) throws {
             let read = try NodeConfiguration(TOMLFile(parsing: made, name: "khod.toml"))
             guard read.name == node.name else { throw FuzzFinding(what: "\(node.name) becomes \(read.name)") }
         }
-        guard let made = file.settings.gatewayConfiguration(of: node, among: file.nodes) else { continue }
-        guard try ConfigurationReader(file: TOMLFile(parsing: made, name: "kho-http.toml")).string("url") == node.url
-        else { throw FuzzFinding(what: "kho-http gets another address") }
+        for gateway in node.gateways {
+            let made = file.settings.configuration(of: gateway, on: node, among: file.nodes)
+            guard try ConfigurationReader(file: TOMLFile(parsing: made, name: "")).string("url") == gateway.url
+            else { throw FuzzFinding(what: "kho-http gets another address") }
+        }
     }
     for site in file.sites where file.obstacle(toActivating: site) == nil {
         let moved = try ClusterFile(parsing: ClusterFile.text(text, activating: site), path: "")

@@ -182,6 +182,9 @@ struct ConfigurationKey {
             "listen.monitor", .value(#""127.0.0.1:8081""#),
             "The address for `/livez`, `/readyz` and `/metrics`, always a loopback one."),
         Self(
+            "listen.metrics", .described("none"),
+            "A second address for `/metrics` alone, without authentication. The default port is 7404."),
+        Self(
             "tokens.header", .described("none"),
             """
             The header that carries the token, such as `"X-JWT-Assertion"` (WSO2) or `"Authorization"`. Without \

@@ -19,6 +19,12 @@ import Testing
         #expect(try Program(["bash", "-n", folder.path + "/apply"]).wait() == 0)
     }
 
+    @Test func aProgramThatNeitherReadsNorEndsHasADeadline() throws {
+        let program = try Program(["sleep", "600"], seconds: 1)
+        program.finishInput(with: [UInt8](repeating: 0, count: 8 << 20))
+        #expect(program.wait() == Program.timedOut)
+    }
+
     @Test func aFolderThatIsNotThereIsNoStore() throws {
         let program = try Connections.runHere(Bundle(["reach", "/nonexistent", ""], for: "n1"))
         #expect(program.status == 0)

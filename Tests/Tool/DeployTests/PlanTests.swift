@@ -107,6 +107,26 @@ import Testing
         #expect(Plan(situation).obstacle == nil)
     }
 
+    @Test func aVoterThatIsOffBlocksOnlyRestarts() throws {
+        var world = try deployed()
+        world.machines.removeAll { $0.name == "n3" }
+        world["n1"].isStale = true
+        world["q1"].hasCertificates = false
+        world["q1"].configuration = .differs
+        var situation = world.situation
+        situation.absent = ["n3"]
+        #expect(Plan(situation).steps == [.certify(["q1"]), .configure(["q1"]), .serve(["q1"])])
+        #expect(Plan(situation).obstacle == .down(["n3"]))
+    }
+
+    @Test func noMemberLeavesForASuccessorThatDoesNotAnswer() throws {
+        var situation = try deployed().situation
+        situation.machines.removeAll { $0.name == "n3" }
+        situation.absent = ["n5"]
+        situation.awaited = ["n5"]
+        #expect(Plan(situation).steps == [])
+    }
+
     @Test func theClusterMovesBackAndTheStandbyJoinsAgain() throws {
         var world = World(voters: ["n4"], others: ["q2"])
         try world.deploy()

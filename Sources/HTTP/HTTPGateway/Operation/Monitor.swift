@@ -8,12 +8,13 @@ package final class Monitor: Responder {
     /// HAProxy asks with OPTIONS unless it is told otherwise, and goes by the status.
     private static let methods: [HTTPMethod] = [.GET, .HEAD, .OPTIONS]
 
-    private let probe: ClusterProbe
+    /// Nil for the port that has only the metrics, whose callers must cause no reads.
+    private let probe: ClusterProbe?
     private let metrics: GatewayMetrics
     private let certificates: WebCertificates
     private let log: RequestLog?
 
-    init(probe: ClusterProbe, metrics: GatewayMetrics, certificates: WebCertificates, log: RequestLog?) {
+    init(probe: ClusterProbe?, metrics: GatewayMetrics, certificates: WebCertificates, log: RequestLog?) {
         self.log = log
         self.probe = probe
         self.metrics = metrics
@@ -26,8 +27,9 @@ package final class Monitor: Responder {
     package func respond(to request: WebRequest) async -> WebResponse {
         guard Self.methods.contains(request.method) else { return refuse(.method(allowed: Self.methods)) }
         switch request.target.path {
-        case ["livez"]: return Self.text("ok\n")
+        case ["livez"] where probe != nil: return Self.text("ok\n")
         case ["readyz"]:
+            guard let probe else { return refuse(.nothingHere) }
             switch await probe.finding() {
             case .success(let node): return Self.text("ok: connected to \(node)\n")
             case .failure(let error): return Self.text(probe.explanation(error) + "\n", status: .serviceUnavailable)

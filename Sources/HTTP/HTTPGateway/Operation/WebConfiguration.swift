@@ -27,6 +27,8 @@ package struct WebConfiguration: Equatable, Sendable {
     package var listenTLS: Files?
     /// Where `/livez`, `/readyz` and `/metrics` are.
     package var monitor: Endpoint
+    /// A second address for `/metrics` alone, which other machines may reach.
+    package var metrics: Endpoint?
     /// The header field that brings tokens; nil: everybody is anonymous.
     package var tokenHeader: String?
     /// Set if this instance serves the pages for stewards, and nothing else.
@@ -51,7 +53,7 @@ package struct WebConfiguration: Equatable, Sendable {
         "site.description",
         "site.description_english",
         "site.publisher", "log.requests", "files.folder", "storage.encryption", "tokens.path", "steward.sign_out",
-        "steward.records", "site.province", "site.emblem", "site.colour",
+        "steward.records", "site.province", "site.emblem", "site.colour", "listen.metrics",
     ]
 
     package init(_ file: TOMLFile) throws(ConfigurationError) {
@@ -67,6 +69,7 @@ package struct WebConfiguration: Equatable, Sendable {
         if let entry = file["listen.monitor"], !monitor.isLoopback {
             throw reader.error(entry, "listen.monitor must be an address of this machine alone, such as 127.0.0.1:8081")
         }
+        metrics = try reader.address("listen.metrics", port: 7404).flatMap { Endpoint($0) }
         listenTLS = try Self.listenTLS(reader, listen)
         tokenHeader = try Self.header(reader)
         if let entry = file["tokens.header"], !listen.isLoopback, listenTLS?.authority == nil {

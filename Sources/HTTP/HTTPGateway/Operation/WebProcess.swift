@@ -131,6 +131,7 @@ package final class RunningService: Sendable {
     private let log: RequestLog?
     private let port: HTTPPort
     private let monitor: HTTPPort
+    private let metrics: HTTPPort
     private let configuration: WebConfiguration
 
     /// Reads the certificates. Connects to nothing yet.
@@ -164,6 +165,9 @@ package final class RunningService: Sendable {
         monitor = HTTPPort(
             tls: nil, timeouts: timeouts,
             responder: Monitor(probe: probe, metrics: service.metrics, certificates: certificates, log: log))
+        metrics = HTTPPort(
+            tls: nil, timeouts: timeouts,
+            responder: Monitor(probe: nil, metrics: service.metrics, certificates: certificates, log: log))
     }
 
     /// Reads the certificate files; `isAsked` by SIGHUP. Blocks on the disk.
@@ -172,11 +176,12 @@ package final class RunningService: Sendable {
         probe.askIfFailing()
     }
 
-    /// Listens on both ports, and returns their addresses.
+    /// Listens on its ports, and returns their addresses.
     package func start() async throws(StartError) -> String {
-        let open = [
+        var open = [
             try await Self.open(port, configuration.listen), try await Self.open(monitor, configuration.monitor),
         ]
+        if let address = configuration.metrics { open.append(try await Self.open(metrics, address)) }
         return open.joined(separator: ", ")
     }
 
@@ -191,7 +196,8 @@ package final class RunningService: Sendable {
         service.waits.end()
         async let served: Void = port.stop()
         async let watched: Void = monitor.stop()
-        _ = await (served, watched)
+        async let scraped: Void = metrics.stop()
+        _ = await (served, watched, scraped)
         client.close()
     }
 

@@ -43,6 +43,7 @@ package struct AuthorityChange {
         }
         tell("new authority beside the old one, expires \(TimestampText.write(end))")
         tell("copy this file to all nodes and clients, then run kho cert renew")
+        adviseDeployment()
     }
 
     private func expectOneAuthority() throws(CommandError) {
@@ -79,6 +80,7 @@ package struct AuthorityChange {
         try folder.write(onlyAuthority: authority.certificateText)
         clearEarlierFiles()
         tell("the new authority alone; copy this file to all nodes and clients")
+        adviseDeployment()
     }
 
     /// Removes what a killed `begin` has left of the earlier authority. Its key goes only if it is kept elsewhere.
@@ -94,4 +96,8 @@ package struct AuthorityChange {
     }
 
     private func tell(_ text: Message) { StandardStreams.tell("\(folder.certificate("ca")): \(text)") }
+
+    private func adviseDeployment() {
+        if folder.isDeployed { StandardStreams.note("kho deploy gives the nodes and kho-http their files") }
+    }
 }

@@ -22,6 +22,9 @@ package struct CallerCertificate: Sendable {
     /// The holder, as `agency/system`.
     package var principal: String { "\(name.agency)/\(name.system)" }
 
+    /// Whether its cluster's nodes get their files from `kho deploy`.
+    var isDeployed: Bool { CertificateFolder(SymbolicLinks.split(authorityPath).folder).isDeployed }
+
     func trusts(_ authority: NodeDescription.Authority) -> Bool {
         trusted.contains { $0.fingerprint == authority.fingerprint }
     }

@@ -48,13 +48,20 @@ extension ClusterStatus {
         let change = authorityChange, others = expiringHolders
         var findings = faults
         if let change { findings.append(change.finding) }
-        if !own.isEmpty { findings.append("nodes' certificates expire: \(Self.list(own)); kho cert renew") }
+        let isDeployed = holders.caller?.isDeployed == true
+        if !own.isEmpty {
+            findings.append("nodes' certificates expire: \(Self.list(own))")
+            findings.append(isDeployed ? "kho deploy" : "kho cert renew")
+        }
         if !authorities.isEmpty {
             findings.append("the authority expires: \(Self.list(authorities)); kho cert ca --next")
         }
         findings += others
         // The directory in which they are renewed may be on another machine.
-        if change?.isRenewal == true || !own.isEmpty || !others.isEmpty {
+        if isDeployed, change != nil || !others.isEmpty {
+            findings.append("kho deploy gives the nodes and kho-http their files")
+        }
+        if !isDeployed && (change?.isRenewal == true || !own.isEmpty) || !others.isEmpty {
             findings.append("copy the new files if they are renewed already")
         }
         guard !findings.isEmpty else {

@@ -13,10 +13,11 @@ struct ClusterFile {
         /// An IP address or a DNS name, for ssh and for the cluster.
         let host: String
         let isQuery: Bool
-        /// The address at which callers reach this machine's `kho-http`; nil if it has none.
-        var url: String?
+        /// Its instances of `kho-http`, at most one for each purpose.
+        var gateways: [Gateway] = []
 
         var admin: Endpoint { Endpoint(host: host, port: Reach.adminPort) }
+        var stewards: Gateway? { gateways.first { $0.purpose == .stewards } }
         var hasAddress: Bool {
             if case .address? = try? CertificateAuthority.generalName(host) { true } else { false }
         }
@@ -34,9 +35,11 @@ struct ClusterFile {
     /// In the order of the file.
     let nodes: [Node]
     let settings: NodeSettings
+    /// Nil without pages for stewards.
+    var signOn: SignOn?
 
     /// The names of other files in the secrets directory and in `/etc/kho`.
-    private static let reserved: [String] = ["ca", "backup", NodeSettings.gateway]
+    private static let reserved: [String] = ["ca", "backup", Gateway.Purpose.general.name]
 
     var sites: [String] { nodes.map(\.site).unique }
 
@@ -79,6 +82,27 @@ struct ClusterFile {
             }
         }
         if let obstacle = obstacle(toActivating: active) { throw file.mistake("active", obstacle) }
+        if nodes.contains(where: { $0.stewards != nil }) {
+            signOn = try SignOn(reader, folder: beside("secrets/sign-on"))
+        }
+    }
+
+    /// What is allowed, and probably not meant.
+    var warnings: [Message] {
+        var found: [Message] = []
+        let all = nodes.flatMap(\.gateways)
+        let urls = all.filter { $0.purpose == .general }.map(\.origin).unique
+        if urls.count > 1, settings.takesTokens(.general) {
+            let list = urls.joined(separator: ", ")
+            found.append("one principal may present tokens at all of \(list): use bus.NAME and public.NAME instead")
+        }
+        for site in sites where obstacle(toActivating: site) == nil {
+            let own = nodes.filter { $0.site == site }.flatMap(\.gateways).map(\.purpose)
+            for purpose in all.map(\.purpose).unique where !own.contains(purpose) {
+                found.append("site \(site) has no \(purpose.name), so a failover to it would end that service")
+            }
+        }
+        return found
     }
 
     /// Why this site cannot be the active one; nil if it can.
@@ -89,14 +113,15 @@ struct ClusterFile {
 
     /// The keys that are known, with the names that this file gives to sites and nodes.
     private static func keys(of file: TOMLFile) -> [String] {
-        var keys = ["name", "packages", "archive", "active", "ssh_user"]
+        var keys = ["name", "packages", "archive", "active", "ssh_user"] + SignOn.keys
         keys += NodeSettings.tables.map { $0 + ".KEY" }
         for key in file.entries.map(\.key) + file.tables.map({ $0.name + ".NAME" }) {
             let parts = key.split(separator: ".")
             if NodeSettings.tables.contains(String(parts.first ?? "")), parts.count > 1 { keys.append(key) }
             guard parts.count > 2, parts[0] == "sites" else { continue }
             let node = parts.count > 3 ? parts[3] : "NAME"
-            keys += ["storage", "query", "http"].map { "sites.\(parts[1]).\($0).\(node)" }
+            let kinds = ["storage", "query"] + Gateway.Purpose.allCases.map(\.rawValue)
+            keys += kinds.map { "sites.\(parts[1]).\($0).\(node)" }
         }
         return keys
     }
@@ -106,7 +131,7 @@ struct ClusterFile {
         let keys = file.entries.map(\.key).filter { $0.hasPrefix("sites.") }
         let entries = keys.map { (key: $0, parts: $0.split(separator: ".").map(String.init)) }
         var nodes: [Node] = []
-        for (key, parts) in entries where parts[2] != "http" {
+        for (key, parts) in entries where Gateway.Purpose(rawValue: parts[2]) == nil {
             let name = parts[3]
             let host = try reader.string(key).trimmed.lowercased()
             guard CertificateName.isPart(name), !name.hasPrefix("-"), !reserved.contains(name) else {
@@ -122,7 +147,8 @@ struct ClusterFile {
             }
             nodes.append(Node(name: name, site: parts[1], host: host, isQuery: parts[2] == "query"))
         }
-        for (key, parts) in entries where parts[2] == "http" {
+        for (key, parts) in entries {
+            guard let purpose = Gateway.Purpose(rawValue: parts[2]) else { continue }
             guard let index = nodes.firstIndex(where: { $0.name == parts[3] && $0.site == parts[1] }) else {
                 throw file.mistake(key, "site \(parts[1]) has no node \(parts[3])")
             }
@@ -130,7 +156,16 @@ struct ClusterFile {
             guard url.hasPrefix("https://") || url.hasPrefix("http://") else {
                 throw file.mistake(key, "\"\(url)\" must be the address that callers use, beginning with https://")
             }
-            nodes[index].url = url
+            guard parts[3] != purpose.name else {
+                throw file.mistake(
+                    key, "\"\(parts[3])\" cannot name a node: use lower-case letters and digits, as in n1")
+            }
+            let gateway = Gateway(purpose: purpose, url: url)
+            guard purpose != .stewards || SignOn.server(of: gateway) != nil else {
+                throw file.mistake(
+                    key, "the stewards' pages need https:// and a host name of their own, without a path")
+            }
+            nodes[index].gateways.append(gateway)
         }
         guard !nodes.isEmpty else { throw file.mistake("sites", "the file has no site with nodes") }
         return nodes

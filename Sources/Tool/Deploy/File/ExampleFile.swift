@@ -22,21 +22,30 @@ package enum ExampleFile {
             storage.n2 = "10.1.0.12"
             storage.n3 = "10.1.0.13"
             query.q1 = "10.1.0.21"
-            \(comment("Runs kho-http on q1, for a proxy at this address."))
-            http.q1 = "https://data.example.vn"
+            \(comment("Instances of kho-http on q1, with the addresses that their callers use."))
+            public.q1 = "https://data.example.vn"
+            # bus.q1 = "https://kho.example.vn"
+            # stewards.q1 = "https://dau-moi.example.vn"
 
             [sites.second]
             storage.n4 = "10.2.0.11"
             query.q2 = "10.2.0.21"
+            public.q2 = "https://data.example.vn"
 
             \(comment("Keys of khod.toml for all nodes."))
             [settings]
             \(comment("Only for a trial without encrypted volumes:"))
             # storage.encryption = "none"
 
-            \(comment("Keys of kho-http.toml."))
-            [http_settings]
+            \(comment("Keys of kho-http.toml; likewise [bus_settings] and [stewards_settings]."))
+            [public_settings]
             # site.name = "Dữ liệu mở"
+
+            \(comment("The stewards' identity provider."))
+            [sign_on]
+            # issuer = "https://sso.example.vn"
+            # client = "kho-dau-moi"
+            # keys_until = "2030-12-31"
 
             """
     }

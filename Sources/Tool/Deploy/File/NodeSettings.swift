@@ -4,14 +4,12 @@ import Core
 import Localization
 import NodeFiles
 
-/// `[settings]` and `[http_settings]` of the cluster's file, and the configuration files that are made with them.
+/// The tables of settings in the cluster's file, and the configuration files that are made with them.
 struct NodeSettings {
     private typealias Line = (key: String, value: TOMLFile.Value)
 
     /// The tables whose keys are passed through.
-    static let tables: [String] = ["settings", "http_settings"]
-    /// The name of `kho-http`'s files, user and principal.
-    static let gateway: String = "kho-http"
+    static let tables: [String] = ["settings"] + Gateway.Purpose.allCases.map(\.table)
     /// The first line of a configuration that was not written by hand.
     static let header: String = "# kho deploy\n"
     static let peerPort: Int = 7_401
@@ -24,7 +22,7 @@ struct NodeSettings {
     private static let ownOfGateway: [String] = ["nodes", "url", "tls"]
 
     private let node: [Line]
-    private let http: [Line]
+    private let http: [Gateway.Purpose: [Line]]
     /// What a node makes of the settings.
     let common: NodeConfiguration
 
@@ -43,7 +41,9 @@ struct NodeSettings {
         }
         let given = try entries(of: Self.tables[0], besides: Self.ownOfNode)
         node = given.map(\.line)
-        http = try entries(of: Self.tables[1], besides: Self.ownOfGateway).map(\.line)
+        http = try Gateway.Purpose.allCases.reduce(into: [:]) { all, purpose in
+            all[purpose] = try entries(of: purpose.table, besides: Self.ownOfGateway + purpose.fixedKeys).map(\.line)
+        }
         let sample = ClusterFile.Node(name: "q", site: "", host: "127.0.0.1", isQuery: true)
         let text = (node + Self.own(of: sample, archives: true, besides: node)).map { "\($0.key) = \($0.value.text)\n" }
         do {
@@ -91,22 +91,49 @@ struct NodeSettings {
         return Self.text(own + self.node.filter { !Self.has(foreign, $0.key) })
     }
 
-    /// The text of a machine's `kho-http.toml`; nil if it has none. It asks the query nodes of its own site first.
-    func gatewayConfiguration(of node: ClusterFile.Node, among nodes: [ClusterFile.Node]) -> String? {
-        guard let url = node.url else { return nil }
+    /// Whether callers of these instances can have a token.
+    func takesTokens(_ purpose: Gateway.Purpose) -> Bool {
+        [.bus, .stewards].contains(purpose) || http[purpose, default: []].contains { Self.has(["tokens"], $0.key) }
+    }
+
+    /// Where an instance listens.
+    func addresses(
+        of purpose: Gateway.Purpose, on node: ClusterFile.Node
+    ) -> (callers: Endpoint, monitor: Endpoint, metrics: Endpoint?) {
+        func given(_ key: String, port: Int) -> Endpoint? {
+            guard case .string(let text)? = http[purpose]?.first(where: { $0.key == key })?.value else { return nil }
+            return Endpoint(text, defaultPort: port)
+        }
+        let metrics = purpose.ports.metrics.map { Endpoint(host: node.hasAddress ? node.host : "0.0.0.0", port: $0) }
+        return (
+            given("listen.address", port: 8_080) ?? Endpoint(host: "127.0.0.1", port: purpose.ports.callers),
+            given("listen.monitor", port: 8_081) ?? Endpoint(host: "127.0.0.1", port: purpose.ports.callers + 1),
+            given("listen.metrics", port: 7_404) ?? metrics
+        )
+    }
+
+    /// The text of an instance's configuration. It asks the query nodes of its own site first.
+    func configuration(of gateway: Gateway, on node: ClusterFile.Node, among nodes: [ClusterFile.Node]) -> String {
+        let name = gateway.purpose.name
+        let given = http[gateway.purpose, default: []]
         let asked = (nodes.filter { $0.site == node.site } + nodes).unique.filter(\.isQuery)
-        var lines: [Line] = [
+        let lines: [Line] = [
             ("nodes", .array(asked.map { .string(Endpoint(host: $0.host, port: Reach.clientPort).description) })),
-            ("url", .string(url)), ("tls.certificate", .string(Self.gateway + ".crt")),
-            ("tls.key", .string(Self.gateway + ".key")), ("tls.ca", .string("ca.crt")),
+            ("url", .string(gateway.url)), ("tls.certificate", .string(name + ".crt")),
+            ("tls.key", .string(name + ".key")), ("tls.ca", .string("ca.crt")),
         ]
-        var defaults: [Line] = [("files.folder", .string("/var/lib/kho-http"))]
+        var defaults: [Line] = [("files.folder", .string("/var/lib/" + name))] + gateway.defaults
         // Only a caller with a token can upload, or export what is not open.
-        if http.contains(where: { Self.has(["tokens"], $0.key) }), let policy = common.encryption {
+        if takesTokens(gateway.purpose), let policy = common.encryption {
             defaults.append(("storage.encryption", .string(policy.rawValue)))
         }
-        lines += defaults.filter { line in !http.contains { $0.key == line.key } }
-        return Self.text(lines + http)
+        let own = addresses(of: gateway.purpose, on: node)
+        if gateway.purpose != .general, let metrics = own.metrics {
+            for (key, address) in [("address", own.callers), ("monitor", own.monitor), ("metrics", metrics)] {
+                defaults.append(("listen." + key, .string(address.description)))
+            }
+        }
+        return Self.text(lines + defaults.filter { line in !given.contains { $0.key == line.key } } + given)
     }
 
     private static func text(_ lines: [Line]) -> String {
@@ -135,7 +162,7 @@ struct NodeSettings {
             found.append("\(path) has \(was.key) = \(value), and would get \(will.value ?? "–")")
         }
         guard !old.hasPrefix(header) else { return found }
-        let table = tables[isNode ? 0 : 1]
+        let table = Gateway.Purpose.allCases.first { path.hasSuffix($0.configurationPath) }?.table ?? tables[0]
         for entry in before.entries where after[entry.key] == nil && !has(isNode ? ownOfNode : [], entry.key) {
             found.append("\(path) has a key that [\(table)] lacks: \("\(entry.key) = \(entry.value.text)")")
         }

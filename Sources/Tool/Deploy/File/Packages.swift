@@ -44,7 +44,8 @@ struct Packages {
     /// The packages that a machine needs, and those that it has: all are upgraded together.
     static func names(for node: ClusterFile.Node, _ report: MachineReport?) -> [String] {
         names.filter { name in
-            ["kho", "khod"].contains(name) || name == "kho-http" && node.url != nil || report?.version(of: name) != nil
+            ["kho", "khod"].contains(name) || name == "kho-http" && !node.gateways.isEmpty
+                || report?.version(of: name) != nil
         }
     }
 

@@ -53,9 +53,9 @@ struct Secrets {
     }
 
     /// The name of a new certificate of `kho-http`. It belongs to the administrator's agency.
-    func gatewayName() throws -> CertificateName {
+    func gatewayName(_ purpose: Gateway.Purpose) throws -> CertificateName {
         let agency = (try? administrator())?.name?.agency ?? "operations"
-        return try .checked(cluster: cluster, role: "gateway", agency: agency, system: NodeSettings.gateway)
+        return try .checked(cluster: cluster, role: "gateway", agency: agency, system: purpose.name)
     }
 
     // MARK: The store
@@ -84,13 +84,22 @@ struct Secrets {
 
     // MARK: Certificates
 
+    /// Whether `kho cert renew` has yet to follow `kho cert ca --next`. Until then, clients may lack the new CA.
+    var awaitsRenewal: Bool { (try? folder.newestAuthority().signed(administrator())) == false }
+
     /// Whether a certificate is to be issued again.
     ///
-    /// - Parameter changesAuthority: whether all nodes trust the newest CA, so that older CAs' certificates can go.
+    /// - Parameter changesAuthority: whether all trust the newest CA, so that older CAs' certificates can go.
     func isDue(_ info: CertificateInfo, changesAuthority: Bool) throws -> Bool {
-        let authority = try folder.newestAuthority()
-        let soon = min(WallClock.now() + Self.dueDays * 86_400_000, authority.listed.end)
-        return info.notAfter < soon || changesAuthority && !authority.signed(info)
+        let authority = try issuer(changesAuthority: changesAuthority)
+        guard authority.signed(info) else { return changesAuthority || info.notAfter <= WallClock.now() }
+        return info.notAfter < min(WallClock.now() + Self.dueDays * 86_400_000, authority.listed.end)
+    }
+
+    /// The CA that issues certificates: the old one until all trust the new one, unless it is expired or lost.
+    func issuer(changesAuthority: Bool) throws -> CertificateAuthority {
+        let newest = try folder.newestAuthority()
+        return changesAuthority ? newest : folder.supersededAuthority() ?? newest
     }
 
     /// Whether a CA of `ca.crt` has issued the certificate, or is that certificate.
@@ -98,21 +107,23 @@ struct Secrets {
         try folder.authorities().contains { info.certificate.isSigned(byKeyOf: $0.certificate) }
     }
 
-    func issue(_ name: CertificateName, hosts: [String], after old: CertificateInfo?) throws -> IssuedCertificate {
-        try folder.newestAuthority().issue(name, hosts: hosts, days: Self.days, after: old.map { [$0] } ?? [])
+    func issue(
+        _ name: CertificateName, hosts: [String] = [], after old: [CertificateInfo] = [], changesAuthority: Bool
+    ) throws -> IssuedCertificate {
+        try issuer(changesAuthority: changesAuthority).issue(name, hosts: hosts, days: Self.days, after: old)
     }
 
     // MARK: Completing
 
     /// Whether `complete` has nothing to do.
-    func isComplete(changesAuthority: Bool) throws -> Bool {
+    func isComplete() throws -> Bool {
         guard hasAuthority, hasAdministrator, hasBackupKey, !store.isBucket || FileAccess.exists(credentialsPath)
         else { return false }
-        return try !isDue(administrator(), changesAuthority: changesAuthority)
+        return try !isDue(administrator(), changesAuthority: !awaitsRenewal)
     }
 
     /// Makes what is missing, and renews the administrator's certificate if it is due.
-    func complete(changesAuthority: Bool) throws {
+    func complete() throws {
         let isNew = !hasAuthority || !hasBackupKey
         try FileAccess.makeFolders(folder.path, mode: 0o700)
         let lock = folder.lock()
@@ -129,9 +140,9 @@ struct Secrets {
         if !hasAdministrator {
             let name = try CertificateName.checked(
                 cluster: cluster, role: "administrator", agency: "operations", system: Self.administrator)
-            try folder.write(try issue(name, hosts: [], after: nil), name: Self.administrator, force: true)
+            try folder.write(try issue(name, changesAuthority: true), name: Self.administrator, force: true)
         }
-        if try isDue(administrator(), changesAuthority: changesAuthority) { try renewAdministrator() }
+        if try isDue(administrator(), changesAuthority: !awaitsRenewal) { try renewAdministrator() }
         guard isNew else { return }
         StandardStreams.warn("copy \(folder.path) to two other places: without it nobody can read the archive")
     }
@@ -145,6 +156,8 @@ struct Secrets {
     private func renewAdministrator() throws {
         let old = try administrator()
         guard let name = old.name else { return }
-        try folder.write(renewed: [(Self.administrator, try issue(name, hosts: [], after: old))])
+        try folder.write(renewed: [
+            (Self.administrator, try issue(name, after: [old], changesAuthority: !awaitsRenewal))
+        ])
     }
 }

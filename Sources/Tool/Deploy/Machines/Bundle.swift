@@ -7,6 +7,9 @@ import Resources
 struct Bundle {
     /// A file that the script installs.
     struct File {
+        /// The owner of a secret of root. To the script, the name "root" means a file that all may read.
+        static let root: String = "0"
+
         let path: String
         let bytes: [UInt8]
         /// The user who alone may read it; nil if it is no secret.
@@ -20,16 +23,28 @@ struct Bundle {
     }
 
     private var entries: [(name: String, bytes: [UInt8])]
+    /// The time after which the action is aborted.
+    let seconds: Int
+
+    /// The deadlines that are not ten minutes, in seconds. The long ones are of actions that may copy all data.
+    private static let deadlines: [String: Int] = [
+        "look": 240, "reach": 180, "packages": 3_600, "list": 3_600, "position": 3_600, "start": 21_600,
+        "backup": 86_400, "drill": 86_400, "recover": 86_400, "restore": 86_400,
+    ]
 
     /// - Parameters:
     ///   - words: a function of `machine.sh`, and its arguments. None has a line feed.
     ///   - packages: the contents of `.deb` files.
-    init(_ words: [String], for node: String, files: [File] = [], packages: [[UInt8]] = []) {
+    ///   - others: the names of the system's packages to install with them.
+    init(_ words: [String], for node: String, files: [File] = [], packages: [[UInt8]] = [], others: [String] = []) {
+        seconds = Self.deadlines[words[0]] ?? 600
         func lines(_ lines: [String]) -> [UInt8] { Array(lines.map { $0 + "\n" }.joined().utf8) }
         let language = Localization.current.language == .english ? "en" : "vi"
         entries = files.enumerated().map { ("file-\($0.offset)", $0.element.bytes) }
         entries += packages.enumerated().map { ("package-\($0.offset).deb", $0.element) }
         entries.append(("files", lines(files.map { "\($0.owner ?? "root") \($0.path)" })))
+        entries.append(("others", lines(others)))
+        entries.append(("seconds", lines([String(seconds)])))
         entries.append(("arguments", lines([language, node] + words)))
         let script = UnsafeRawBufferPointer(start: kho_machine_script_pointer(), count: kho_machine_script_length)
         // It is last, so a transfer that breaks off leaves nothing to run.

@@ -1,5 +1,4 @@
 import Admission
-import Authority
 import Backup
 import Core
 import Cryptography
@@ -14,6 +13,8 @@ struct Machine {
     var fences: FenceLedger = FenceLedger()
     /// Whether it is one of the storage nodes that archive the log.
     var archives: Bool = false
+    /// False in a trial, and while it cannot use the store. Then the units of the archive are left as they are.
+    var usesStore: Bool = true
 
     var name: String { node.name }
     var runs: Bool { report.has("active", "khod") }
@@ -46,8 +47,9 @@ struct Machine {
             (MachineReport.transport, "KHO_ARCHIVE_TO=\(file.store.target)\n"),
             (MachineReport.configuration, file.settings.configuration(of: node, archives: archives || node.isQuery)),
         ]
-        if let text = file.settings.gatewayConfiguration(of: node, among: file.nodes) {
-            texts.append((MachineReport.gatewayConfiguration, text))
+        for gateway in node.gateways {
+            let text = file.settings.configuration(of: gateway, on: node, among: file.nodes)
+            texts.append((gateway.purpose.configurationPath, text))
         }
         return texts
     }
@@ -58,84 +60,70 @@ struct Machine {
             Bundle.File(
                 MachineReport.backupKey, String(decoding: try secrets.backupKey().text, as: UTF8.self), owner: "kho"),
             Bundle.File(MachineReport.credentials, file.store.configuration(secrets.credentials), owner: "kho"),
-        ] + texts(by: file).map { Bundle.File($0.path, $0.text) }
+        ] + texts(by: file).map { Bundle.File($0.path, $0.text) } + (try proxyFiles(by: file))
+    }
+
+    /// The files of Apache, if it has the stewards' pages.
+    func proxyFiles(by file: ClusterFile) throws -> [Bundle.File] {
+        guard let gateway = node.stewards, let signOn = file.signOn else { return [] }
+        return try signOn.files(of: gateway, pages: file.settings.addresses(of: .stewards, on: node).callers)
+    }
+
+    func has(secret: Bundle.File) -> Bool {
+        report.has("secret", secret.path, SHA256.digest(of: secret.bytes).description)
+    }
+
+    /// Whether it has been given the store of the file, and its credentials.
+    func hasStore(by file: ClusterFile, _ secrets: Secrets) -> Bool {
+        hasCredentials(by: file, secrets) && report.text(MachineReport.transport) == texts(by: file)[0].text
     }
 
     func hasCredentials(by file: ClusterFile, _ secrets: Secrets) -> Bool {
-        let digest = SHA256.digest(of: Array(file.store.configuration(secrets.credentials).utf8))
-        return report.has("secret", MachineReport.credentials, digest.description)
+        has(secret: Bundle.File(MachineReport.credentials, file.store.configuration(secrets.credentials)))
     }
 
     func configuration(by file: ClusterFile, _ secrets: Secrets) throws -> Situation.Configuration {
         let differing = texts(by: file).filter { report.text($0.path) != $0.text }.map(\.path)
         if differing.contains(MachineReport.configuration) { return .differsForNode }
         guard differing.isEmpty, secrets.hasBackupKey, hasCredentials(by: file, secrets) else { return .differs }
+        guard try proxyFiles(by: file).allSatisfy(has) else { return .differs }
         return try secrets.backupKey().fingerprints.allSatisfy(report.keyFingerprints.contains) ? .current : .differs
-    }
-
-    // MARK: Certificates
-
-    /// The names of its certificates' files that are to be issued.
-    func dueCertificates(_ secrets: Secrets, changesAuthority: Bool) throws -> [String] {
-        try ([name] + (node.url == nil ? [] : [NodeSettings.gateway])).filter { file in
-            guard let info = report.certificate(file), report.has("secret", MachineReport.keyPath(file)) else {
-                return true
-            }
-            if file == name, !info.certificate.names.contains(try CertificateAuthority.generalName(node.host)) {
-                return true
-            }
-            return try secrets.isDue(info, changesAuthority: changesAuthority)
-        }
-    }
-
-    /// The principal of its `kho-http`, which keeps the name that it has; nil without one.
-    func gateway(_ secrets: Secrets) throws -> CertificateName? {
-        guard node.url != nil else { return nil }
-        return try report.certificate(NodeSettings.gateway)?.name ?? secrets.gatewayName()
-    }
-
-    /// `ca.crt`, and new certificates for those that are due. A key comes before its certificate, so that a renewal
-    /// that stops between them is still due.
-    func certificateFiles(in cluster: String, _ secrets: Secrets, changesAuthority: Bool) throws -> [Bundle.File] {
-        var files = [Bundle.File(MachineReport.authorities, try secrets.authorities())]
-        for file in try dueCertificates(secrets, changesAuthority: changesAuthority) {
-            let old = report.certificate(file)
-            let own = try CertificateName.checked(cluster: cluster, role: "node", agency: "-", system: name)
-            let isOwn = file == name
-            let issued = try secrets.issue(
-                isOwn ? own : gateway(secrets) ?? own, hosts: isOwn ? ((old?.hosts ?? []) + [node.host]).unique : [],
-                after: old)
-            files.append(Bundle.File(MachineReport.keyPath(file), issued.key, owner: isOwn ? "kho" : file))
-            files.append(Bundle.File(MachineReport.certificatePath(file), issued.certificate))
-        }
-        return files
     }
 
     // MARK: Units
 
     /// The units besides `khod`, as the script's `serve` takes them.
     var units: [String] {
-        var units: [String] = archives || node.isQuery ? ["kho-archive"] : []
-        if archives { units += ["kho-backup.timer", "kho-drill.timer"] }
-        // What was set up by hand goes on running, and follows upgrades.
-        let isOwn = report.text(MachineReport.gatewayConfiguration)?.hasPrefix(NodeSettings.header) == true
-        if node.url != nil || !isOwn && report.has("stale", NodeSettings.gateway) {
-            units.append(NodeSettings.gateway)
-        } else if isOwn, report.has("enabled", NodeSettings.gateway) {
-            units.append("-" + NodeSettings.gateway)
+        var units: [String] = usesStore && (archives || node.isQuery) ? ["kho-archive"] : []
+        if usesStore, archives { units += ["kho-backup.timer", "kho-drill.timer"] }
+        for purpose in Gateway.Purpose.allCases {
+            // What was set up by hand goes on running, and follows upgrades.
+            let isOwn = report.text(purpose.configurationPath)?.hasPrefix(NodeSettings.header) == true
+            if node.gateways.contains(where: { $0.purpose == purpose }) || !isOwn && report.has("stale", purpose.name) {
+                units.append(purpose.name)
+            } else if isOwn, report.has("enabled", purpose.name) {
+                units.append("-" + purpose.name)
+            }
         }
-        return units + (report.has("active", "kho-stewards") ? ["kho-stewards"] : [])
+        return units + (node.stewards == nil ? [] : ["apache2"])
     }
 
     var hasServices: Bool {
         units.allSatisfy { report.has("enabled", $0) && report.has("active", $0) && !report.has("stale", $0) }
     }
 
+    /// What it needs of the system's packages.
+    var systemPackages: [String] {
+        ["rclone", "fuse3", "ca-certificates"] + (node.stewards == nil ? [] : SignOn.packages)
+    }
+
     /// - Parameter version: nil if any will do.
     func hasPackages(of version: String?) -> Bool {
         let own = Packages.names(for: node, report).map(report.version)
+        // A restoration may have neither packages nor a mirror, and a store that is read needs no more CAs.
+        let others = systemPackages.filter { version != nil || $0 != "ca-certificates" }
         return own.allSatisfy { $0 != nil && $0 == version ?? $0 }
-            && ["rclone", "fuse3"].allSatisfy { report.version(of: $0) != nil }
+            && others.allSatisfy { report.version(of: $0) != nil }
     }
 
     /// The contents of the packages that it is to get.

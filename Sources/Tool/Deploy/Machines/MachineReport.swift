@@ -7,7 +7,6 @@ import NodeFiles
 /// What the script's `look` and `reach` print: a line of words for each fact.
 struct MachineReport {
     static let configuration: String = "/etc/kho/khod.toml"
-    static let gatewayConfiguration: String = "/etc/kho/kho-http.toml"
     static let transport: String = "/etc/kho/archive.env"
     static let credentials: String = "/etc/kho/rclone.conf"
     static let authorities: String = "/etc/kho/ca.crt"
@@ -26,15 +25,13 @@ struct MachineReport {
 
     /// The action that makes the report.
     static func look(at node: ClusterFile.Node) -> Bundle {
-        let files = [configuration, gatewayConfiguration, transport, authorities, replaced]
-        let certificates = [node.name, NodeSettings.gateway].map(certificatePath)
+        let files =
+            [configuration, transport, authorities, replaced] + Gateway.Purpose.allCases.map(\.configurationPath)
+        let certificates = ([node.name] + node.gateways.map(\.purpose.name)).map(certificatePath)
         return Bundle(["look", node.host] + files + certificates + dataFiles.map { data + $0 }, for: node.name)
     }
 
     static func certificatePath(_ name: String) -> String { "/etc/kho/\(name).crt" }
-    static func keyPath(_ name: String) -> String {
-        (name == NodeSettings.gateway ? "/etc/kho/" : "/var/lib/kho/keys/") + name + ".key"
-    }
 
     /// The rest of the first line that begins with these words; nil if there is none.
     func fact(_ words: String...) -> [String]? {

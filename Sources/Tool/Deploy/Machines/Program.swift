@@ -21,9 +21,18 @@ final class Program {
     /// This process's end of the child's standard input; negative once it is closed.
     private var input: Int32
     private var ended: Int32?
+    private let deadline: MonotonicTime?
 
-    /// - Parameter environment: further variables.
-    init(_ words: [String], sharing streams: Streams = .none, environment: [String: String] = [:]) throws {
+    /// The status of a child that was ended at its deadline, as `timeout` has it.
+    static let timedOut: Int32 = 124
+
+    /// - Parameters:
+    ///   - environment: further variables.
+    ///   - seconds: after which it is killed; nil for a child that has its own deadlines.
+    init(_ words: [String], sharing streams: Streams = .none, environment: [String: String] = [:], seconds: Int? = nil)
+        throws
+    {
+        deadline = seconds.map { MonotonicTime.now().adding(milliseconds: .init($0 * 1_000)) }
         var ends: [Int32] = [0, 0]
         guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue), 0, &ends) == 0 else {
             throw FileError(operation: "open", path: words[0], code: errno)
@@ -81,9 +90,11 @@ final class Program {
     /// Writes the child's whole input. If the child has ended, its status says why.
     func finishInput(with bytes: [UInt8]) {
         var rest = bytes[...]
-        while !rest.isEmpty {
+        var pause = timeval(tv_sec: 1, tv_usec: 0)
+        setsockopt(input, SOL_SOCKET, SO_SNDTIMEO, &pause, socklen_t(MemoryLayout<timeval>.size))
+        while !rest.isEmpty, status == nil {
             let count = rest.withUnsafeBytes { send(input, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
-            guard count > 0 || errno == EINTR else { break }
+            guard count > 0 || errno == EINTR || errno == EAGAIN else { break }
             rest = rest.dropFirst(max(count, 0))
         }
         close(input)
@@ -96,7 +107,15 @@ final class Program {
         if ended == nil, waitpid(pid, &status, WNOHANG) == pid {
             ended = status & 0x7F == 0 ? (status >> 8) & 0xFF : 128 + (status & 0x7F)
         }
+        if let deadline, MonotonicTime.now() > deadline { abort() }
         return ended
+    }
+
+    /// Kills it, unless it has ended.
+    func abort() {
+        guard ended == nil else { return }
+        kill(pid, SIGKILL)
+        ended = Self.timedOut
     }
 
     /// Blocks until it has ended, and returns `status`.

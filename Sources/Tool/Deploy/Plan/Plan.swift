@@ -25,6 +25,7 @@ struct Plan {
     private var machines: [Machine]
     private var cluster: Situation.Cluster
     private let absent: [String]
+    private let awaited: [String]
 
     init(_ situation: Situation) {
         self.init(without: situation)
@@ -39,10 +40,17 @@ struct Plan {
         configure { _ in true }
     }
 
+    /// The steps that revoke these certificates.
+    init(revoking names: [String]) {
+        self.init(without: Situation(machines: []))
+        steps = names.map(Step.revoke)
+    }
+
     private init(without situation: Situation) {
         machines = situation.machines
         cluster = situation.cluster ?? Situation.Cluster(id: "new")
         absent = situation.absent
+        awaited = situation.awaited
     }
 
     private mutating func make(_ situation: Situation) throws(Obstacle) {
@@ -66,13 +74,18 @@ struct Plan {
         }
         // First, so that adding a query node has nothing to ask.
         steps += cluster.unfenced.map(Step.fence)
-        while try changeMembers() {}
-        // A running node checks its next configuration, and an older release may not know a new key.
-        try restart()
-        configure { _ in true }
-        try restart()
+        let postponed = Result { () throws(Obstacle) in
+            while try changeMembers() {}
+            // A running node checks its next configuration, and an older release may not know a new key.
+            try restart()
+            configure { _ in true }
+            try restart()
+        }
+        // The other services need no restart of a node.
+        configure { !$0.isStale && $0.configuration == .differs }
         if !situation.hasGateways { steps.append(.register) }
-        each(Step.serve, where: { !$0.hasServices }, then: { $0.hasServices = true })
+        each(Step.serve, where: { !$0.hasServices && $0.configuration == .current }, then: { $0.hasServices = true })
+        try postponed.get()
         let down = cluster.members.filter { !$0.works && !absent.contains($0.name) }.map(\.name)
         guard down.isEmpty else { throw .down(down) }
         steps += machines.filter { $0.archives && !$0.hasBackup }.map { .backup($0.name) }
@@ -191,7 +204,7 @@ struct Plan {
         if var candidate = candidates.first(where: \.works) {
             candidate.isVoter = true
             let isShort = voters.count < machines.count { $0.part == .voter }
-            if let old = outgoing.first, !old.works || !isShort {
+            if let old = outgoing.first, !old.works || !isShort && awaited.isEmpty {
                 try leave(old, by: .replace(old.name, by: candidate.name), to: voters + [candidate])
             } else {
                 steps.append(.promote(candidate.name))
@@ -201,6 +214,7 @@ struct Plan {
         }
         // A voter stays until its successor works.
         guard candidates.isEmpty else { throw .down(candidates.map(\.name)) }
+        guard awaited.isEmpty else { return false }
         // A member whose name a machine needs goes first, unless that is a voter that the others cannot spare yet.
         let blocking = unwanted.filter { member in
             machine(of: member) == nil && machines.contains { $0.name == member.name }

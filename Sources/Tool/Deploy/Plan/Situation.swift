@@ -32,7 +32,7 @@ struct Situation: Equatable {
         var configuration: Configuration = .differsForNode
         /// Whether its other units are as they should be.
         var hasServices: Bool = false
-        /// Whether it is one of the storage nodes that archive the log.
+        /// Whether it is one of the storage nodes that archive the log, and can use the store.
         var archives: Bool = false
         /// Whether the store has a backup from which its pieces can be replayed.
         var hasBackup: Bool = false
@@ -61,10 +61,12 @@ struct Situation: Equatable {
     var machines: [Machine]
     /// The nodes of the file that do not answer, and are left as they are.
     var absent: [String] = []
+    /// Those of them that are to take a place at the active site. No member that may be needed leaves before them.
+    var awaited: [String] = []
     /// Nil if no machine has data. Data of any other cluster is of one that this one has replaced.
     var cluster: Cluster?
     var hasSecrets: Bool = true
-    /// Whether the catalogue has the principals of all `kho-http`.
+    /// Whether the catalogue has the principals of all `kho-http`, and the stewards' issuer.
     var hasGateways: Bool = true
     /// Whether the store has the archive of a cluster.
     var hasArchive: Bool = false

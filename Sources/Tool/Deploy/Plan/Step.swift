@@ -16,11 +16,13 @@ enum Step: Equatable {
     case fence(String)
     /// A rolling restart.
     case restart([String])
-    /// Enters the principals of `kho-http`.
+    /// Enters the principals of `kho-http`, and the stewards' issuer.
     case register
     /// Starts the archive's units and `kho-http`.
     case serve([String])
     case backup(String), drill(String)
+    /// Replaces the certificates of a node or of a purpose of `kho-http`, and revokes the older ones.
+    case revoke(String)
 
     /// The nodes that it concerns.
     var nodes: [String] {
@@ -30,7 +32,7 @@ enum Step: Equatable {
             .form(let names), .restart(let names), .serve(let names):
             names
         case .add(let name), .promote(let name), .replace(let name, _), .remove(let name), .backup(let name),
-            .drill(let name):
+            .drill(let name), .revoke(let name):
             [name]
         }
     }
@@ -55,6 +57,7 @@ enum Step: Equatable {
         case .serve: "start the other services"
         case .backup: "store a backup"
         case .drill: "run the drill"
+        case .revoke: "get a new certificate, and revoke all older ones"
         }
     }
 }

@@ -1,4 +1,5 @@
 import AdminWire
+import Admission
 import Authority
 import ClusterAdmin
 import Configuration
@@ -21,8 +22,10 @@ struct Inspection {
     /// What has kept the members from answering.
     private(set) var silence: [Message] = []
     private(set) var cluster: Situation.Cluster?
-    /// The principals of `kho-http` that the catalogue lacks.
-    private(set) var missingGateways: [CertificateName] = []
+    /// The principals of `kho-http` that the catalogue lacks, and the stewards' issuer if it differs.
+    private(set) var registrations: [ApplyRequest] = []
+    /// How they change an issuer that exists.
+    private(set) var issuerChanges: [ChangeLine] = []
 
     /// The clusters that are known to be replaced.
     var formerClusters: [String] { machines.flatMap(\.formerClusters).unique }
@@ -30,8 +33,30 @@ struct Inspection {
     /// The machines that have the data of the cluster.
     var own: [Machine] { machines.filter { $0.cluster != nil && $0.cluster == clusterID } }
 
-    /// Whether every machine trusts the CAs of the secrets directory, so that certificates may change to the newest.
+    /// The nodes of the file that have not reported.
+    var absent: [ClusterFile.Node] { file.nodes.filter { node in !machines.contains { $0.node == node } } }
+
+    /// Those of them that are members.
+    var absentMembers: [ClusterFile.Node] { absent.filter { (try? status?.member($0.name)) != nil } }
+
+    /// A predecessor that may still be in production: it is not fenced, and the file names none of its machines.
+    var possibleOriginal: FenceLedger.Predecessor? {
+        let addresses = Set(file.nodes.map(\.admin.description))
+        return own.flatMap(\.fences.predecessors).first { old in
+            old.cluster.description != clusterID && addresses.isDisjoint(with: old.addresses)
+                && own.allSatisfy { $0.fences.inForce(on: old.cluster).isEmpty }
+        }
+    }
+
+    /// Whether the cluster has been set up to write to the store.
+    var isArchived: Bool { own.contains { $0.report.has("enabled", "kho-archive") } }
+
+    /// Whether certificates may change to the newest CA: every member trusts it, and the clients have had their turn.
     var changesAuthority: Bool {
+        guard !secrets.awaitsRenewal else { return false }
+        guard absentMembers.isEmpty || machines.allSatisfy({ $0.supersededCertificates(secrets).isEmpty }) else {
+            return false
+        }
         let text = try? secrets.authorities()
         return machines.allSatisfy { [nil, text].contains($0.report.text(MachineReport.authorities)) }
     }
@@ -41,18 +66,19 @@ struct Inspection {
         self.file = file
         self.secrets = secrets
         let start = WallClock.now()
-        let unknown = connections.nodes.map { Machine(node: $0, report: MachineReport("")) }
-        let programs = try connections.expect(on: unknown) { MachineReport.look(at: $0.node) }
+        machines = try connections.look()
         span = start...max(start, WallClock.now())
-        machines = zip(unknown, programs).map { Machine(node: $0.node, report: MachineReport($1.output)) }
         try checkSecrets()
         try checkAuthority()
         try readDirectories()
         try checkBackupKeys()
-        let archivers = Situation.archivers(among: file.nodes, already: machines.filter(Self.archives).map(\.name))
+        var already = machines.filter(Self.archives).map(\.name)
+        // Nobody takes over from a node that may archive when it is back.
+        if machines.contains(where: { Self.archives($0) && !$0.node.isQuery }) { already += absent.map(\.name) }
+        let archivers = Situation.archivers(among: machines.map(\.node) + absent, already: already)
         for index in machines.indices { machines[index].archives = archivers.contains(machines[index].name) }
         try checkReplacements()
-        missingGateways = try machines.compactMap { try $0.gateway(secrets) }.unique
+        registrations = try file.registrations(of: machines, secrets)
         try await findCluster(beside: connections.silent.map(\.node))
         try await askCluster(patience: patience)
     }
@@ -200,8 +226,14 @@ struct Inspection {
 
     private mutating func askCatalogue(_ leader: Administration, _ status: ClusterStatus) async throws {
         let principals = try await leader.call(.catalogueList, ListRequest(kind: "principal"))
-        missingGateways.removeAll { name in
-            principals.contains { $0["agency"]?.string == name.agency && $0["code"]?.string == name.system }
+        registrations.removeAll { new in
+            principals.contains { $0["agency"] == new.object["agency"] && $0["code"] == new.object["code"] }
+        }
+        if registrations.last?.kind == "issuer", !principals.isEmpty {
+            let answer = try await leader.call(.catalogueChange, ChangeRequest(changes: registrations, isDryRun: true))
+            let effect = answer.objects.last?.effect
+            if effect == "unchanged" { registrations.removeLast() }
+            if effect == "updated" { issuerChanges = answer.lines.filter { $0.kind == "issuer" && !$0.isRemark } }
         }
         // `kho init` begins the catalogue and raises the level before any other node joins.
         guard status.nodes.allSatisfy(\.isVoter), [1, 3, 5].contains(status.nodes.count) else { return }
@@ -210,6 +242,11 @@ struct Inspection {
     }
 
     // MARK: What follows from it
+
+    /// Notes which machines may start the units of the archive.
+    mutating func allowStore(to names: [String]) {
+        for index in machines.indices { machines[index].usesStore = names.contains(machines[index].name) }
+    }
 
     /// - Parameters:
     ///   - secrets: with the store's credentials.
@@ -232,17 +269,38 @@ struct Inspection {
             }
             state.configuration = try machine.configuration(by: file, secrets)
             state.hasServices = machine.hasServices
-            state.archives = machine.archives
+            state.archives = machine.archives && machine.usesStore
             let archive = (try? status?.member(machine.name))?.replica?.archive
             state.hasBackup = archive?.hasBackup ?? false
             state.hasDrill = archive?.hasDrill ?? false
             return state
         }
         var situation = Situation(machines: described, cluster: cluster, hasArchive: hasArchive)
-        situation.absent = file.nodes.map(\.name).filter { name in !machines.contains { $0.name == name } }
-        situation.hasSecrets = try secrets.isComplete(changesAuthority: changesAuthority)
-        situation.hasGateways = missingGateways.isEmpty
+        situation.absent = absent.map(\.name)
+        situation.awaited = absent.filter { node in
+            node.site == file.active && (try? status?.member(node.name))?.isVoter != !node.isQuery
+        }.map(\.name)
+        situation.hasSecrets = try secrets.isComplete()
+        situation.hasGateways = registrations.isEmpty
         return situation
+    }
+}
+
+extension ClusterFile {
+    /// What the catalogue needs for the instances of `kho-http` on these machines. An issuer is last.
+    func registrations(of machines: [Machine], _ secrets: Secrets) throws -> [ApplyRequest] {
+        let names = try machines.flatMap { machine in
+            try machine.node.gateways.map { try machine.principal(of: $0, secrets) }
+        }
+        let principals = names.unique.map { name in
+            let object: Document = ["code": .string(name.system), "agency": .string(name.agency), "role": "gateway"]
+            return ApplyRequest(kind: "principal", object: object)
+        }
+        guard let signOn, signOn.registersIssuer, let machine = machines.first(where: { $0.node.stewards != nil }),
+            let gateway = machine.node.stewards
+        else { return principals }
+        let issuer = try signOn.issuer(for: machine.principal(of: gateway, secrets))
+        return principals + [ApplyRequest(kind: "issuer", object: issuer)]
     }
 }
 

@@ -5,10 +5,15 @@ import Core
 import Localization
 import NodeFiles
 
-/// What the machines, the network and the store lack. It is checked once, before anything changes.
+/// What the machines, the network and the store lack. It is checked before anything changes, and again when
+/// new machines have got rclone.
 struct Preflight {
     /// A line for each fault, with its remedy.
     private(set) var faults: [Message] = []
+    /// The same for broken parts of a cluster that exists. They block only the steps that need them.
+    private(set) var defects: [Message] = []
+    /// The nodes of which the store has backups.
+    private(set) var backedUp: [String] = []
     /// The machines that can list the store, as far as is known.
     private(set) var readers: [String] = []
     /// Whether the store has a cluster's files.
@@ -37,6 +42,10 @@ struct Preflight {
             if own.isEmpty {
                 let joins = machine.cluster == nil || machine.cluster != found.clusterID
                 own = Self.faults(ofDisks: machine, file.settings.common, joiningWith: joins ? Int(stateBytes) : nil)
+                if !joins, machine.hasPackages(of: version), try machine.configuration(by: file, secrets) == .current {
+                    defects += own.map { "\(machine.name): \($0)" }
+                    continue
+                }
                 if !machine.hasPackages(of: version) { own += Self.faults(installingOn: machine, packages, file) }
             }
             faults += own.map { "\(machine.name): \($0)" }
@@ -44,7 +53,18 @@ struct Preflight {
         if let packages, let level = found.status?.level, !packages.knows(level: level) {
             faults.append("release \(packages.version) cannot run a cluster of level \(level)")
         }
-        try checkNetwork(found.machines, file, secrets, connections, mayWrite: mayWrite && faults.isEmpty)
+        let isNamed = file.nodes.flatMap(\.gateways).contains { $0.purpose != .general }
+        if let version, isNamed, packages?.precedes("0.7.0") == true {
+            faults.append("release \(version) has no bus, public or stewards: use http.NAME")
+        }
+        let callers = try checkNetwork(found.machines, file, secrets, connections, mayWrite: mayWrite && faults.isEmpty)
+        let others = faults.count
+        checkStore(by: callers, file, secrets)
+        // Otherwise the fault may be a mistake in the file, which must not reach the machines.
+        if !found.own.isEmpty, found.own.allSatisfy({ $0.hasStore(by: file, secrets) }) {
+            defects += faults[others...]
+            faults.removeSubrange(others...)
+        }
         // A node would take no new backup for a store that has changed.
         let sender = found.machines.first { machine in
             (try? found.status?.member(machine.name))?.replica?.archive?.hasBackup == true
@@ -106,7 +126,7 @@ struct Preflight {
     /// A port counts as reached if it answers or refuses, since a new machine has nobody to listen there.
     private mutating func checkNetwork(
         _ machines: [Machine], _ file: ClusterFile, _ secrets: Secrets, _ connections: Connections, mayWrite: Bool
-    ) throws {
+    ) throws -> [(name: String, program: Program)] {
         func addresses(_ port: Int, of machines: [Machine]) -> [String] {
             machines.map { Endpoint(host: $0.node.host, port: port).description }
         }
@@ -114,7 +134,7 @@ struct Preflight {
         let admin = addresses(Reach.adminPort, of: machines)
         let programs = try connections.expect(on: machines) { machine in
             let clients =
-                machine.node.url == nil ? [] : addresses(Reach.clientPort, of: machines.filter(\.node.isQuery))
+                machine.node.gateways.isEmpty ? [] : addresses(Reach.clientPort, of: machines.filter(\.node.isQuery))
             let ports = addresses(NodeSettings.peerPort, of: machines) + admin + clients
             let probe = mayWrite && !machine.hasCredentials(by: file, secrets) ? Self.probe : ""
             return Bundle(["reach", file.store.target, probe] + ports, for: machine.name, files: credentials)
@@ -134,7 +154,8 @@ struct Preflight {
                 faults.append("another program listens at \(address)")
             }
         }
-        checkStore(by: callers, file, secrets)
+        backedUp = reports.flatMap { $0.all("backups") }.unique
+        return callers
     }
 
     private mutating func checkStore(

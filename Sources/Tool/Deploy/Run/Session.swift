@@ -23,9 +23,12 @@ final class Session {
 
     let file: ClusterFile
     let connections: Connections
-    let preflight: Preflight
+    private let purpose: Purpose
+    private(set) var preflight: Preflight
     private(set) var found: Inspection
-    private let secrets: Secrets
+    /// Whether the cluster that this one may be a trial of has been found lost.
+    var isOriginalLost: Bool = false { didSet { allowStore() } }
+    let secrets: Secrets
     private let packages: Packages?
     /// The release that the machines are to have; nil if they keep theirs.
     private let version: String?
@@ -41,11 +44,12 @@ final class Session {
         var secrets = Secrets(of: file)
         packages = purpose == .deploy ? try Packages(in: file.packages) : try? Packages(in: file.packages)
         version = purpose == .deploy ? packages?.version : nil
-        connections = try Connections(to: file)
-        let absent = try Self.absent(by: connections, in: file, purpose)
+        self.purpose = purpose
+        connections = try Connections(to: file.nodes, as: file.sshUser)
         try secrets.renewIfExpired()
         let found = try await Inspection(of: file, secrets, by: connections, patience: Self.electionSeconds)
-        if purpose == .deploy { try Self.checkCluster(found, without: absent, by: connections, in: file) }
+        try Self.checkCluster(found, for: purpose, by: connections, in: file)
+        let absent = found.absent.map(\.name)
         if !absent.isEmpty {
             StandardStreams.warn(
                 "these machines do not answer, and stay as they are: \(absent.joined(separator: ", "))")
@@ -53,32 +57,49 @@ final class Session {
         }
         try secrets.readCredentials()
         preflight = try Preflight(
-            found, of: file, secrets, packages, version: version, by: connections, mayWrite: !isDryRun)
+            found, of: file, secrets, packages, version: version, by: connections,
+            mayWrite: !isDryRun && Self.mayProbe(found, purpose))
         self.secrets = secrets
         self.found = found
-        guard purpose == .restore(force: true) || preflight.faults.isEmpty else {
-            throw CommandError.configuration(
-                "the checks have failed, and nothing was changed", details: preflight.faults,
-                remedy: purpose == .deploy ? nil : "correct this, or go on with --force")
-        }
-        for fault in preflight.faults { StandardStreams.warn(fault) }
+        try pass("the checks have failed, and nothing was changed")
+        for fault in preflight.faults + preflight.defects { StandardStreams.warn(fault) }
     }
 
-    /// The machines that do not answer. Throws unless the command can do without them. For `kho deploy` that is only a
-    /// whole site that is not active, so a wrong address is not taken for a fire.
-    private static func absent(by connections: Connections, in file: ClusterFile, _ purpose: Purpose) throws -> [String]
-    {
-        let needed = connections.silent.map(\.node).filter { node in
-            node.site == file.active || purpose == .deploy && connections.nodes.contains { $0.site == node.site }
+    /// Whether the cluster may be a rehearsal beside production. Then nothing is written to the store.
+    var isTrial: Bool { found.possibleOriginal != nil && !found.isArchived && !isOriginalLost }
+
+    /// A restoration may turn out to be a trial.
+    private static func mayProbe(_ found: Inspection, _ purpose: Purpose) -> Bool {
+        found.isArchived || purpose == .deploy && found.possibleOriginal == nil
+    }
+
+    private func allowStore() { found.allowStore(to: isTrial ? [] : preflight.readers) }
+
+    /// Throws unless the command goes on with what the checks have found. A restoration without the store may miss
+    /// erasures, so there defects count too.
+    private func pass(_ refusal: Message) throws(CommandError) {
+        allowStore()
+        let all = preflight.faults + preflight.defects
+        guard purpose != .restore(force: true), !(purpose == .deploy ? preflight.faults : all).isEmpty else { return }
+        throw .configuration(
+            refusal, details: all, remedy: purpose == .deploy ? nil : "correct this, or go on with --force")
+    }
+
+    /// Throws if a broken part has been left out. A whole site that is not active may be, as after a fire.
+    func checkIsWhole() throws(CommandError) {
+        let message: Message = "the steps that need these parts were left out"
+        if found.absent.contains(where: { node in found.machines.contains { $0.node.site == node.site } }) {
+            throw .unreachable(
+                message, details: Self.silence(of: connections, in: file).details + preflight.defects,
+                remedy: "kho cluster health; repair them, or replace them in the file")
         }
-        guard needed.isEmpty else { throw silence(of: connections, in: file) }
-        return connections.silent.map(\.node.name)
+        guard preflight.defects.isEmpty else { throw .configuration(message, details: preflight.defects) }
     }
 
     private static func silence(of connections: Connections, in file: ClusterFile) -> CommandError {
         let site: String = connections.nodes.first(where: { $0.site != file.active })?.site ?? "SITE"
         return .unreachable(
-            "ssh does not reach these machines, and nothing was changed",
+            "these machines do not answer, and nothing was changed",
             details: connections.silent.map { "\($0.node.name)  \($0.node.host)  \($0.reasons.last ?? "no answer")" },
             remedy: """
                 correct the address, or replace a lost machine in the file; for a lost site, \
@@ -86,14 +107,29 @@ final class Session {
                 """)
     }
 
+    /// Whether the command can do without the machines that do not answer.
+    private static func canSpareAbsent(_ found: Inspection, for purpose: Purpose, in file: ClusterFile) -> Bool {
+        let present = found.machines.map(\.node)
+        let active = present.filter { $0.site == file.active }
+        guard purpose == .deploy else {
+            let canServe = active.contains(where: \.isQuery) && !active.allSatisfy(\.isQuery)
+            return found.absent.allSatisfy { $0.site != file.active } || canServe && purpose == .restore(force: true)
+        }
+        guard let cluster = found.cluster, !active.isEmpty else { return found.absent.isEmpty }
+        let elsewhere = found.absent.filter { $0.site != file.active }.map(\.name)
+        // The other site may have replaced a cluster whose nodes were stopped.
+        let isStopped = !cluster.hasLeader && found.own.contains { !$0.runs }
+        return elsewhere.isEmpty
+            || !isStopped && !cluster.members.contains { $0.isVoter && elsewhere.contains($0.name) }
+    }
+
     private static func checkCluster(
-        _ found: Inspection, without absent: [String], by connections: Connections, in file: ClusterFile
+        _ found: Inspection, for purpose: Purpose, by connections: Connections, in file: ClusterFile
     ) throws {
-        let lacksVoter = found.cluster?.members.contains { $0.isVoter && absent.contains($0.name) } ?? true
-        // The silent site may have replaced a cluster whose nodes were stopped.
-        let isStopped = found.cluster?.hasLeader != true && found.own.contains { !$0.runs }
-        if lacksVoter || isStopped, !absent.isEmpty { throw silence(of: connections, in: file) }
-        guard found.cluster == nil, found.machines.contains(where: { $0.cluster != nil }) else { return }
+        guard canSpareAbsent(found, for: purpose, in: file) else { throw silence(of: connections, in: file) }
+        guard purpose == .deploy, found.cluster == nil, found.machines.contains(where: { $0.cluster != nil }) else {
+            return
+        }
         throw CommandError(
             8005, "the machines have only the data of a cluster that was replaced",
             remedy: "name the machines of its successor in the file; if those are lost, kho restore")
@@ -104,7 +140,13 @@ final class Session {
     }
 
     func inspect(patience: Int = electionSeconds) async throws {
+        let known = connections.silent.count
         found = try await Inspection(of: file, secrets, by: connections, patience: patience)
+        allowStore()
+        // Whether the run can do without it is decided at the start.
+        guard let lost = connections.silent.dropFirst(known).first else { return }
+        throw CommandError.unreachable(
+            "the connection to \(lost.node.name) has ended", details: lost.reasons, remedy: "repeat the command")
     }
 
     var runner: StepRunner { StepRunner(file, secrets, packages, connections, after: found) }
@@ -117,8 +159,9 @@ final class Session {
         for _ in 0..<Self.roundsMax {
             let plan = Plan(try situation())
             guard !plan.steps.isEmpty else {
-                if let obstacle = plan.obstacle { throw obstacle.error(found.silence) }
-                return !approved.isEmpty
+                guard let obstacle = plan.obstacle else { return !approved.isEmpty }
+                if case .down = obstacle, purpose == .deploy { try checkIsWhole() }
+                throw obstacle.error(found.silence)
             }
             if !plan.steps.allSatisfy(approved.contains) { try approve(plan, consent) }
             approved += plan.steps
@@ -137,6 +180,19 @@ final class Session {
             StandardStreams.writeError(asItIs: "[\(index + 1)/\(steps.count)] \(line(step))\n")
             try await runner.run(step)
             done(step)
+            guard case .install = step, found.machines.contains(where: { $0.report.version(of: "rclone") == nil })
+            else { continue }
+            let readers = preflight.readers
+            preflight = try Preflight(
+                found, of: file, secrets, packages, version: version, by: connections,
+                mayWrite: Self.mayProbe(found, purpose))
+            try pass("the checks have failed on the new machines")
+            // The remaining steps may count on the store.
+            if found.machines.contains(where: { readers.contains($0.name) && !preflight.readers.contains($0.name) }) {
+                throw CommandError.configuration(
+                    "the checks have failed on the new machines", details: preflight.faults + preflight.defects,
+                    remedy: "correct this, or repeat the command to go on without the store")
+            }
         }
     }
 
@@ -154,8 +210,15 @@ final class Session {
             let machines = found.machines.filter { step.nodes.contains($0.name) }
             if case .install = step { showReleases(of: machines) }
             if case .configure = step { machines.forEach(showDifferences) }
+            for line in found.issuerChanges where step == .register {
+                let change = Localization.current.text(.word(line.change))
+                StandardStreams.write(HumanText.escaped("  \(line.kind) \(line.code)  \(change)") + "\n")
+            }
         }
         warnOfOtherSite()
+        if !secrets.awaitsRenewal, found.machines.contains(where: { !$0.supersededCertificates(secrets).isEmpty }) {
+            StandardStreams.warn("the nodes change to the new authority, which locks out clients that lack its ca.crt")
+        }
         if let obstacle = plan.obstacle { StandardStreams.warn(obstacle.error([]).message) }
         if consent.isDryRun { throw CommandError.checkFailed("the machines differ from \(file.path)") }
         for name in plan.leaving where !consent.removals.contains(name) { try confirmRemoval(of: name) }
@@ -189,11 +252,12 @@ final class Session {
                 StandardStreams.write(HumanText.escaped("  \(machine.name):\(path)  \(line)") + "\n")
             }
         }
-        guard machine.report.has("secret", MachineReport.credentials), !machine.hasCredentials(by: file, secrets) else {
-            return
-        }
+        var paths = ((try? machine.proxyFiles(by: file)) ?? []).filter { !machine.has(secret: $0) }.map(\.path)
+        if !machine.hasCredentials(by: file, secrets) { paths.append(MachineReport.credentials) }
         let note = Localization.current.text("differs in lines that are not shown")
-        StandardStreams.write("  \(machine.name):\(MachineReport.credentials)  \(note)\n")
+        for path in paths where machine.report.has("secret", path) {
+            StandardStreams.write("  \(machine.name):\(path)  \(note)\n")
+        }
     }
 
     private func confirmRemoval(of name: String) throws(CommandError) {

@@ -1,8 +1,10 @@
 import AdminWire
+import Authority
 import ClusterAdmin
 import Console
 import Core
 import Localization
+import Records
 
 /// Carries out the steps of one plan: on a machine by its script, and in the cluster by the commands of `kho`, which
 /// make their own checks again.
@@ -34,8 +36,10 @@ struct StepRunner {
         try connections.checkLocks()
         let machines = found.machines.filter { step.nodes.contains($0.name) }
         switch step {
-        case .secrets: try secrets.complete(changesAuthority: found.changesAuthority)
-        case .install, .certify, .configure, .setAside, .start, .serve: try change(machines, by: step)
+        case .secrets: try secrets.complete()
+        case .install, .certify, .configure, .setAside, .start: try change(machines, by: step)
+        case .serve: try serve(machines)
+        case .revoke(let name): try await revoke(name)
         case .form:
             members = machines.map(\.node.admin)
             try await waitForAnswers(of: members)
@@ -93,17 +97,35 @@ struct StepRunner {
         }
     }
 
+    /// Starts the archive's units everywhere, and then one instance of `kho-http` at a time, each until it is ready.
+    private func serve(_ machines: [Machine]) throws {
+        let web = Gateway.Purpose.allCases.map(\.name) + ["apache2"]
+        try connections.expect(on: machines) { Bundle(["serve"] + $0.units.filter { !web.contains($0) }, for: $0.name) }
+        let all = machines.flatMap { machine in machine.units.filter(web.contains).map { (machine, $0) } }
+        // Those that are down come first, so that a mistake takes no second one out of service.
+        for wasActive in [false, true] {
+            for (machine, unit) in all where machine.report.has("active", unit) == wasActive {
+                var words = ["serve", unit]
+                if let gateway = machine.node.gateways.first(where: { $0.purpose.name == unit }) {
+                    let monitor = file.settings.addresses(of: gateway.purpose, on: machine.node).monitor
+                    words = ["gateway", unit, monitor.host, String(monitor.port)]
+                }
+                try connections.expect(on: [machine]) { Bundle(words, for: $0.name) }
+            }
+        }
+    }
+
     /// Stops the machine of a removed member, if the file no longer has it and it still has that member's data.
     private func retire(_ name: String) {
         guard let old = try? found.status?.member(name), let host = old.endpoint?.host,
             !file.nodes.contains(where: { $0.host == host })
         else { return }
         let node = ClusterFile.Node(name: name, site: "", host: host, isQuery: false)
-        let machine = [Machine(node: node, report: MachineReport(""))]
-        let look = try? connections.expect(on: machine) { MachineReport.look(at: $0.node) }
-        let identity = try? MachineReport(look?.first?.output ?? "").directory(of: name, in: file.name)?.identity
+        let visit = try? Connections(to: [node], as: file.sshUser)
+        let machine = (try? visit?.look()) ?? []
+        let identity = try? machine.first?.report.directory(of: name, in: file.name)?.identity
         guard identity?.incarnation.description == old.member.incarnation,
-            (try? connections.expect(on: machine) { Bundle(["retire"], for: $0.name) }) != nil
+            (try? visit?.expect(on: machine) { Bundle(["retire"], for: $0.name) }) != nil
         else { return StandardStreams.warn("the former member at \(host) cannot be reached, and was not stopped") }
         StandardStreams.note("the former member at \(host) is stopped")
     }
@@ -111,15 +133,18 @@ struct StepRunner {
     private func bundle(of step: Step, for machine: Machine) throws -> Bundle {
         switch step {
         case .install:
-            return Bundle(["packages"], for: machine.name, packages: try packages.map(machine.packageFiles) ?? [])
+            return Bundle(
+                ["packages"], for: machine.name, packages: try packages.map(machine.packageFiles) ?? [],
+                others: machine.systemPackages)
         case .certify:
             let files = try machine.certificateFiles(in: file.name, secrets, changesAuthority: found.changesAuthority)
-            return Bundle(["certify"], for: machine.name, files: files)
+            // An instance keeps its connections, and with them the old CA in use.
+            let stale = found.changesAuthority ? machine.supersededCertificates(secrets) : []
+            return Bundle(["certify"] + stale.filter { $0 != machine.name }, for: machine.name, files: files)
         case .configure:
             return Bundle(["files"], for: machine.name, files: try machine.configurationFiles(by: file, secrets))
         case .setAside: return Bundle(["set_aside"], for: machine.name)
         case .start: return Bundle(["start", machine.logFolder(by: file)], for: machine.name)
-        case .serve: return Bundle(["serve"] + machine.units, for: machine.name)
         default: throw CommandError.bug("\(step)")
         }
     }
@@ -165,10 +190,43 @@ struct StepRunner {
 
     private mutating func register() async throws {
         try await waitUntilWorking([])
-        for name in found.missingGateways {
-            let principal: Document = ["code": .string(name.system), "agency": .string(name.agency), "role": "gateway"]
-            _ = try await secrets.administration(at: members).call(
-                .catalogueApply, ApplyRequest(kind: "principal", object: principal))
+        for request in found.registrations {
+            _ = try await secrets.administration(at: members).call(.catalogueApply, request)
+        }
+    }
+
+    /// Issues successors on all machines with this certificate. The first of each name is what stays valid.
+    private func revoke(_ name: String) async throws {
+        var successors: [CertificateInfo] = []
+        for machine in found.machines where machine.certificates.contains(name) {
+            let files = try machine.certificateFiles(
+                [name], in: file.name, secrets, changesAuthority: found.changesAuthority)
+            let new = try CertificateInfo(pem: String(decoding: files[2].bytes, as: UTF8.self), file: name)
+            if !successors.contains(where: { $0.name == new.name }) { successors.append(new) }
+            try connections.expect(on: [machine]) { Bundle(["certify"], for: $0.name, files: files) }
+        }
+        let folder = try TemporaryFolder(prefix: "kho-deploy")
+        defer { folder.remove() }
+        for successor in successors {
+            let path = "\(folder.path)/\(name).crt"
+            try FileAccess.replace(path, Array(successor.certificate.pem.utf8), mode: 0o600)
+            try await waitUntilInUse(successor)
+            try kho(["cert", "revoke", "--older-than", path])
+        }
+    }
+
+    /// The leader refuses a revocation until the node has connected again. The command that follows would say so.
+    private func waitUntilInUse(_ successor: CertificateInfo) async throws {
+        let object: Document = [
+            "code": .string(successor.name?.description ?? ""),
+            "before": .string(TimestampText.write(successor.notBefore)),
+        ]
+        let request = ChangeRequest(changes: [ApplyRequest(kind: "revocation", object: object)], isDryRun: true)
+        let administration = try secrets.administration(at: members)
+        var clock = Stopwatch()
+        defer { clock.clear() }
+        while clock.seconds < 60, (try? await administration.call(.catalogueChange, request)) == nil {
+            clock.pause(milliseconds: 1_000)
         }
     }
 

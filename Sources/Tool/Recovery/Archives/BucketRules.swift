@@ -34,7 +34,10 @@ package enum BucketRules {
     /// Expires each kind of file after the longest term of these nodes. `ends/` and `last/` lose only old versions.
     ///
     /// Throws unless the nodes include both roles: a missing one could have the longer term.
-    package static func lifecycle(of nodes: [NodeConfiguration]) throws(CommandError) -> Document {
+    ///
+    /// - Parameter former: the names of other nodes whose backups the bucket may have.
+    package static func lifecycle(of nodes: [NodeConfiguration], former: [String] = []) throws(CommandError) -> Document
+    {
         let storage = nodes.filter { $0.role == .storage && $0.archive != nil }
         guard let days = storage.compactMap({ $0.archive?.keepDays }).max(),
             let logDays = nodes.map({ $0.disclosures.keepDays }).max(), nodes.contains(where: { $0.role == .query })
@@ -42,7 +45,7 @@ package enum BucketRules {
             throw .usage("give the configuration files of the storage nodes that archive, and of the query nodes")
         }
         var rules: [Document] = [expiry(of: "pieces/", after: days), expiry(of: "logs/", after: logDays)]
-        for name in Set(storage.map { $0.name }).sorted() { rules.append(expiry(of: name + "-", after: days)) }
+        for name in Set(storage.map { $0.name } + former).sorted() { rules.append(expiry(of: name + "-", after: days)) }
         let noncurrent: Document = ["NoncurrentDays": .int(noncurrentDays)]
         let unfinished: Document = ["DaysAfterInitiation": .int(uploadDays)]
         let versions: Document = [

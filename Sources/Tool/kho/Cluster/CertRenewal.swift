@@ -6,6 +6,10 @@ import Core
 import Localization
 
 extension CertCommand {
+    /// The remedy when the secrets directory of `kho deploy` lacks a certificate.
+    static let deployedRemedy: Message =
+        "for a node or kho-http, kho deploy renews it, and kho deploy --revoke NAME replaces a lost one"
+
     /// `kho cert renew`
     struct Renew: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
@@ -41,6 +45,9 @@ extension CertCommand {
             // With the old key, the new authority's certificates would count as due.
             let authority = try names.isEmpty ? folder.newestAuthority() : folder.authority()
             let chosen = try choose(in: folder, authority)
+            if folder.isDeployed, names.isEmpty {
+                StandardStreams.note("afterwards, kho deploy renews the certificates of nodes and of kho-http")
+            }
             guard !chosen.isEmpty else {
                 let text: Message =
                     "no certificate expires within \(Self.dueDays) days or belongs to an older authority"
@@ -71,7 +78,8 @@ extension CertCommand {
             }.filter { $0.name.cluster == authority.cluster }
             for name in names where !all.contains(where: { $0.file.utf8.elementsEqual(name.utf8) }) {
                 throw .usage(
-                    "there is no certificate \(folder.certificate(name))", remedy: .verbatim(folder.command("list")))
+                    "there is no certificate \(folder.certificate(name))",
+                    remedy: folder.isDeployed ? CertCommand.deployedRemedy : .verbatim(folder.command("list")))
             }
             let due = WallClock.now() + Self.dueDays * 86_400_000
             return all.filter { entry in

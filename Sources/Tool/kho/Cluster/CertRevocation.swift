@@ -102,7 +102,10 @@ extension CertCommand {
         }
 
         private static func text(of path: String) throws(CommandError) -> String {
-            do throws(FileError) { return try FileAccess.text(path) } catch { throw .file(error) }
+            do throws(FileError) { return try FileAccess.text(path) } catch {
+                let isDeployed = CertificateFolder(SymbolicLinks.split(path).folder).isDeployed
+                throw .file(error, remedy: isDeployed ? CertCommand.deployedRemedy : nil)
+            }
         }
 
         /// A successor that the nodes refuse would leave its holder without a certificate.

@@ -22,6 +22,11 @@ struct DeployCommand: AsyncParsableCommand {
     var yes: Bool = false
     @Option(help: ArgumentHelp("Member that may be removed without typing its name. Repeatable.", valueName: "name"))
     var remove: [String] = []
+    @Option(
+        help: ArgumentHelp(
+            "Replace and revoke the certificate of a node, or of bus, public, stewards or http. Repeatable.",
+            valueName: "name"))
+    var revoke: [String] = []
     @Flag(help: "Also raise the cluster's level, which ends the way back to the earlier release.")
     var finishUpgrade: Bool = false
     @Option(
@@ -30,6 +35,9 @@ struct DeployCommand: AsyncParsableCommand {
     var write: String?
 
     func validate() throws {
+        guard write == nil || revoke.isEmpty else {
+            throw ValidationError("--revoke needs the machines, unlike --write")
+        }
         guard write == nil || !(dryRun || finishUpgrade) else {
             throw ValidationError("--write takes neither --dry-run nor --finish-upgrade")
         }
@@ -39,7 +47,8 @@ struct DeployCommand: AsyncParsableCommand {
         if example { return StandardStreams.write(ExampleFile.text()) }
         let deployment = Deployment(path: file.file)
         if let write { return try await deployment.write(to: write) }
-        try await deployment.run(isDryRun: dryRun, yes: yes, removals: remove, finishesUpgrade: finishUpgrade)
+        try await deployment.run(
+            isDryRun: dryRun, yes: yes, removals: remove, revocations: revoke, finishesUpgrade: finishUpgrade)
     }
 }
 

@@ -11,7 +11,7 @@ from rig import ROOT, Rig
 
 from office.person import Person
 
-MANUAL = (ROOT / "docs/clients/gateways.md").read_text().split("## Sign-on for stewards")[1]
+MANUAL = (ROOT / "docs/reference/sign-on-by-hand.md").read_text()
 MODULES = "mpm_event authn_core authz_core authz_user auth_openidc headers proxy proxy_http ssl"
 
 
