@@ -101,9 +101,9 @@ import Testing
     @Test func whatLevel6AddedMakesWhatItMade() throws {
         let entries = FixedLogOfLevel6.entries(count: 2_000)
         let made = try digests(of: entries.prefix(2_000))
-        #expect(made.log == "L6")
-        #expect(made.state == "S6")
-        #expect(made.answers == "A6")
+        #expect(made.log == "53d4041b8f7c4871b8230ded0ba8ebc66e3e40e4e49b6bedf6aaca3372b80dd2")
+        #expect(made.state == "c1c891a93d3e5647e147e773d71f222bd3283a4c43b0bc6ce64f2bb47b8ad063")
+        #expect(made.answers == "58205bba29e644f03de06eae01577fd8eb5e3ac3b3f0500e3147feefa35bfc0f")
         let world = try Fixture()
         _ = try FixedLog.digests(of: entries, in: world.store)
         #expect(try world.catalogue.agreements.contains { $0.extended != nil && $0.recordsADay != nil })
