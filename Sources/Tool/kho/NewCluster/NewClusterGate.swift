@@ -146,7 +146,7 @@ struct NewClusterGate {
             let time = history.end.time
             let later = LaterChanges(from: next.base ?? passage.before, to: history.catalogue, at: time)
             var lacking = LaterChanges(from: passage.after, to: history.catalogue, at: time)
-            if next.base != nil { lacking.keep(objectsOf: later) }
+            lacking.keep(objectsOf: later)
             outcome.later += later.lines
             outcome.lacking.append(lacking)
         }
