@@ -17,12 +17,13 @@ package enum ExtensionWarning {
         var all: [Self] = days > 3_653 ? [.distantEnd] : []
         all += chosen.filter { $0.term == .past && $0.state == .approved }.map(revives)
         let byAgency = Dictionary(grouping: others.filter { $0.state == .approved }, by: \.consumerAgency)
+        var named: Set<String> = []
         for agreement in chosen {
             let later = byAgency[agreement.consumerAgency]?.first {
                 $0.dataset == agreement.dataset && $0.code != agreement.code && $0.until ?? .max > agreement.until ?? 0
                     && ($0.system == nil || agreement.system == nil || $0.system == agreement.system)
             }
-            if let later { all.append(.addsUp(with: later)) }
+            if let later, named.insert(later.code).inserted { all.append(.addsUp(with: later)) }
         }
         return all
     }

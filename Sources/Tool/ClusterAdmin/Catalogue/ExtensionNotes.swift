@@ -18,7 +18,8 @@ package enum ExtensionNotes {
             switch $0 {
             case .distantEnd: "the last day is more than ten years from now; check the year"
             case .revives(let ended): "agreement \(ended.code) had ended, and this gives \(ended.consumer) access again"
-            case .addsUp(let other): "\(other.consumer) also has the later agreement \(other.code); their rights add up"
+            case .addsUp(let other):
+                "\(other.consumer) also has agreement \(other.code), which lasted longer; their rights add up"
             }
         }
     }

@@ -30,6 +30,9 @@ extension CommandError {
         case .severalClusters(let clusters):
             self = .usage("the archive has several clusters for this moment", remedy: "--cluster-id with one of these")
             details = clusters.map(\.line)
+            if let last = clusters.last, clusters.dropLast().allSatisfy({ last.descent?[$0.id] != nil }) {
+                details.append("cluster \(last.id.description) was founded last")
+            }
         case .outside(let moment, let before, let after, let end):
             self = Self.outside(moment, before: before, after: after, end: end)
             if let option, let nearest = before ?? after { remedy = .verbatim("\(option) \(nearest.index)") }

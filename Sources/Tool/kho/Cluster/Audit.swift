@@ -50,7 +50,7 @@ struct AuditCommand: AsyncParsableCommand {
             await UnknownCodes.warn(of: [("principal", by)]) { try await administration.call(.catalogueList, $0) }
         }
         for part in trail.parts {
-            for gap in part.gaps {
+            for (offset, gap) in part.gaps.enumerated() where !part.gaps[..<offset].contains(gap) {
                 StandardStreams.warn("acts of \(part.node) may be missing: \(Message.relayed(gap))")
             }
         }
