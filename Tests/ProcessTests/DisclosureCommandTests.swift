@@ -89,7 +89,8 @@ extension ProcessTests {
         }
         // A typing mistake does not look as if nobody had read.
         let mistyped = try cluster.run(["disclosure", "search", "--dataset", "dann", "--consumer", "so/ap"])
-        #expect(mistyped.errors.contains(#"dann now; did you mean "dan"?"#) && mistyped.errors.contains("code ap now"))
+        #expect(mistyped.errors.contains(#"dann now; did you mean "dan"?"#))
+        #expect(mistyped.errors.contains("code so/ap now"))
         #expect(try await succeed("disclosure", "search", "--person", " NO-2 ").contains("read"))
         let pasted = try cluster.run(["disclosure", "search", "--since", "2026-12-01T18:30:00.123Z"])
         #expect(pasted.errors.contains("--since is read as the moment 2026-12-02T00:00:00+07:00"), "\(pasted.errors)")

@@ -45,7 +45,8 @@ import Testing
         for file in try package.swiftFiles(below: "Sources") where !file.path.hasSuffix("/AvailableMemory.swift") {
             for place in file.places(of: Array("\"/proc/".utf8)) {
                 let line = file.line(at: place)
-                #expect(file.bytes[place...].starts(with: "\"/proc/self/".utf8), "\(file.path):\(line.number): a service cannot read this: \(line.text)")
+                let isOwn = ["self", "thread-self"].contains { file.bytes[place...].starts(with: "\"/proc/\($0)/".utf8) }
+                #expect(isOwn, "\(file.path):\(line.number): a service cannot read this: \(line.text)")
             }
         }
     }

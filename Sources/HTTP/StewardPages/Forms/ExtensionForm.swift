@@ -85,11 +85,13 @@ struct ExtensionForm: Form {
 
     private func sentence(_ warning: ExtensionWarning) -> String {
         switch warning {
-        case .distantEnd: say("That is more than ten years from now. Check the year.")
+        case .distantEnd: return say("That is more than ten years from now. Check the year.")
         case .revives(let ended):
-            say("The agreement with \(words.consumer(ended)) has ended, and will give access again.")
+            let consumer = words.consumer(ended)
+            return say("The agreement with \(consumer) has ended, and will give access again.")
         case .addsUp(let other):
-            say("\(words.consumer(other)) also has the later agreement \(other.code). Their rights add up.")
+            let consumer = words.consumer(other)
+            return say("\(consumer) also has the later agreement \(other.code). Their rights add up.")
         }
     }
 

@@ -111,6 +111,9 @@ struct NewClusterGate {
             }
             lines.append(fault.sentence)
         }
+        for next in gate.continuations where !lines.isEmpty && next.branch?.isConcurrent == true {
+            lines.append("if the other cluster was a trial: --ignore-erasures-of \(next.cluster.id.description)")
+        }
         return lines
     }
 
