@@ -143,6 +143,9 @@ package struct Restoration {
         if target == nil {
             StandardStreams.warn("erasures and revocations after that time are lost too: repeat them afterwards")
         }
+        // A rehearsal's nodes have the names of production's.
+        let machines = session.found.machines.map { "\($0.name) \($0.node.host)" }.joined(separator: ", ")
+        StandardStreams.note("this acts on these machines: \(machines)")
         guard !isDryRun else { return false }
         if confirmation == nil {
             guard Confirmation.isPossible else {

@@ -68,6 +68,9 @@ extension CertCommand {
                 CertCommand.tell(new.issued, entry.name, as: entry.file, in: folder)
             }
             CertCommand.warn(ifSuperseded: authority, in: folder)
+            if folder.isDeployed, !changing.isEmpty {
+                StandardStreams.warn("give all clients the new ca.crt before the next kho deploy, or it locks them out")
+            }
         }
 
         private func choose(
