@@ -3,7 +3,7 @@ import Core
 /// Estimates how many reads of one event loop came while its thread waited for a processor. Owned by that thread.
 struct ProcessorWaits {
     /// A sample costs a few system calls, so it covers at least this time and this many reads.
-    private static let millisecondsMin: UInt64 = 50
+    private static let millisecondsMin: UInt64 = 200
     private static let readsMin: Int = 16
 
     private var last: (at: MonotonicTime, reads: Int, waitedNanoseconds: Int)?
