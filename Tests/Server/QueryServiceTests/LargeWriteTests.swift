@@ -125,11 +125,11 @@ import Wire
 
     @Test func readsCountAsDelayedByTheShareOfTimeWithoutAProcessor() {
         var waits = ProcessorWaits()
-        let delayed = [(100, 0), (500, 25), (501, 50), (900, 125)].enumerated().map { turn, totals in
+        let delayed = [(100, 0), (500, 25), (501, 50), (900, 125), (999, 200)].enumerated().map { turn, totals in
             let now = MonotonicTime(nanoseconds: UInt64(turn) * 100_000_000)
-            return waits.sample(at: now, reads: totals.0) { totals.1 * 1_000_000 }
+            return waits.sample(at: now, reads: totals.0, applied: LogIndex(UInt64(min(turn, 3)))) { totals.1 * 1_000_000 }
         }
-        #expect(delayed == [0, 100, 0, 200])
+        #expect(delayed == [0, 100, 0, 200, 0])
     }
 
     @Test func whereNobodyWaitsNothingIsHeld() async throws {

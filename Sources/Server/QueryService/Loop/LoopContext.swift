@@ -64,8 +64,9 @@ final class LoopContext: @unchecked Sendable {
         pacer?.poll()
         guard now >= processorWaits.due else { return }
         let reads = requestMetrics.successes(.get) + requestMetrics.successes(.scan)
-        replica.noteDelayed(
-            reads: processorWaits.sample(at: now, reads: reads, waitedNanoseconds: settings.processorWait))
+        let delayed = processorWaits.sample(
+            at: now, reads: reads, applied: store.applied.position.index, waitedNanoseconds: settings.processorWait)
+        replica.noteDelayed(reads: delayed)
     }
 
     /// While the log's time lags, has the plans go by the voters' time too, rounded up so that they last for a second.
