@@ -33,10 +33,21 @@ import KhoClient
                 "commune": Citizens.commune(of: number, hasMoved: random.next() % 4 == 0),
             ]
             let (before, answered, began) = (index, history.readings.count, ContinuousClock.now)
-            index = try await client.dataset(Citizens.code).update(Citizens.key(number), values).rawValue
+            let sentAt = site.now
+            var isRepeated = false
+            do throws(KhoError) {
+                index = try await client.dataset(Citizens.code).update(Citizens.key(number), values).rawValue
+            } catch {
+                // No session outlives an outage of days, so nobody can tell the outcome of the update that spans it.
+                guard case .outcomeUnknown = error, site.now - sentAt > Limits.sessionIdleMilliseconds else {
+                    throw error
+                }
+                isRepeated = true
+                index = try await client.dataset(Citizens.code).update(Citizens.key(number), values).rawValue
+            }
             updates += 1
             // The update that spans the failover may have taken effect at both sites.
-            let first: UInt64 = history.failover?.lost.contains(before) == true ? before + 1 : index
+            let first: UInt64 = isRepeated || history.failover?.lost.contains(before) == true ? before + 1 : index
             history.records[number]?.append(old.merging(values) { $1 }, at: first...index)
             for reading in bounded..<answered where history.readings[reading].indexes.upperBound == .max {
                 history.readings[reading].indexes = history.readings[reading].indexes.clamped(to: 0...index)

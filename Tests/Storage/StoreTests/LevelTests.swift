@@ -107,7 +107,8 @@ import Testing
         let world = try Fixture()
         _ = try FixedLog.digests(of: entries, in: world.store)
         #expect(try world.catalogue.agreements.contains { $0.extended != nil && $0.recordsADay != nil })
-        #expect(try world.store.withReadView { view throws(StoreError) in try view.rescan() }?.allSatisfy(\.isSound) == true)
+        let rescan = try world.store.withReadView { view throws(StoreError) in try view.rescan() }
+        #expect(rescan?.allSatisfy(\.isSound) == true)
     }
 
     /// The state is hashed every 250 entries, since later entries drop indexes, end pauses and remove changes.

@@ -141,7 +141,8 @@ struct DisclosureCommand: ParsableCommand {
         }
 
         private func warnOfUnknownCodes(_ logs: ClusterLogs) async {
-            let asker = (consumer?.contains("/") == true ? "principal" : "agency", consumer == "anonymous" ? nil : consumer)
+            let kind = consumer?.contains("/") == true ? "principal" : "agency"
+            let asker = (kind, consumer == "anonymous" ? nil : consumer)
             await UnknownCodes.warn(of: [("dataset", dataset), ("agreement", agreement), asker]) {
                 try await logs.call(.catalogueList, $0)
             }
