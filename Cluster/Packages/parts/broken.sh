@@ -7,6 +7,22 @@ mkdir -p "$machines.disks/n2/kho"
 mount -o loop "$scratch/volume" "$machines.disks/n2/kho"
 deploy_six
 
+say "a member without space for its files and a new machine with a full disk hold up no other"
+cp cluster.toml whole.toml
+power_on n5
+sed -i "/^storage.n4/a storage.n5 = \"${address[n5]}\"" cluster.toml
+expect on n5 mount -t tmpfs -o size=8m none /var/lib/kho
+for name in n3 q2; do shorten $name 20; done
+expect on n3 mount --bind -o ro /etc/kho /etc/kho
+ends_with 78 kho deploy --yes --revoke q1
+said "n3: /etc/kho is full or read-only"
+said "n5: /var/lib/kho has 8 MiB free"
+is_renewed q2
+has_roles n1:voter n2:voter n3:voter n4:learner q1:query q2:query
+expect on n3 umount /etc/kho
+power_off n5
+mv whole.toml cluster.toml
+
 say "certificates are renewed while a voter is off"
 power_off n1
 shorten q1 20

@@ -19,6 +19,8 @@ is_trial() {
     expect diff <(echo "$before") <(kept)
 }
 
+leaves_alone 64 "machines of the real cluster" kho restore --trial --cluster bac-giang --at "$(applied_index)"
+
 say "a rehearsal beside production"
 shown kho restore --file trial.toml --cluster bac-giang
 is_trial
@@ -39,6 +41,8 @@ is_trial
 
 say "production is lost, and the trial takes its place"
 for name in n1 q1; do power_off $name; done
+shown kho restore --file trial.toml --cluster bac-giang --trial
+is_trial
 expect kho cluster fence "$production" --context bac-giang-trial
 shown kho deploy --file trial.toml --yes
 expect stored '/n2-*.kho'

@@ -45,6 +45,11 @@ try_volume() {
     for path in "$data"/{identity,fences} $key; do [ ! -e "$path" ] || cat "$path" >/dev/null || return; done
     [ ! -e $data ] || ls $data >/dev/null
 }
+try_write() {
+    local status=0
+    head -c 65536 /dev/zero >"$1/.probe" || status=$?
+    rm -f "$1/.probe" && return $status
+}
 free_bytes() { df --output=avail -B1 "$(nearest "$1")" | tail -n 1; }
 
 # A unit is stale until it starts again, if its program was replaced or it was marked.
@@ -87,6 +92,9 @@ look() {
     done
     for path in /var/lib/kho /var/backups/kho /usr; do
         echo "free $path $(bounded free_bytes $path)"
+    done
+    for path in /etc/kho /var/lib/kho/keys; do
+        [ ! -d $path ] || bounded try_write $path 2>/dev/null || echo "unwritable $path"
     done
     # A forecast of the check that kho node new makes.
     path=$(nearest /var/lib/kho)

@@ -27,6 +27,8 @@ package struct Restoration {
     package var force: Bool = false
     /// Only lists the sources.
     package var isDryRun: Bool = false
+    /// A rehearsal, which never takes the place of the old cluster.
+    package var isTrial: Bool = false
     private let path: String
 
     /// Reads nothing yet.
@@ -46,6 +48,8 @@ package struct Restoration {
                 file.signOn = nil
             }
             let session = try await Session(file, for: .restore(force: force), isDryRun: isDryRun)
+            session.isRehearsal = isTrial
+            try checkIsSpare(session)
             var consent = Session.Consent(isDryRun: isDryRun, yes: confirmation != nil)
             if target == nil, isRestored(session) {
                 StandardStreams.note("the cluster has been restored already")
@@ -54,6 +58,7 @@ package struct Restoration {
                 if target == nil { try checkIsLost(session, voters: voters) }
                 guard try await begin(in: session, at: target, consent) else { return }
                 consent.yes = true
+                try checkIsSpare(session)
             }
             _ = try await session.converge(consent) { step in
                 guard case .add(let name) = step, let node = file[name], node.isQuery else { return }
@@ -61,15 +66,23 @@ package struct Restoration {
             }
             guard !isDryRun else { return }
             // Without --cluster, a person has been asked whether the old cluster is lost.
-            if session.isTrial, confirmation != nil, try await session.findsOriginalLost() {
+            if session.isTrial, !isTrial, confirmation != nil, try await session.findsOriginalLost() {
                 StandardStreams.note("the old cluster neither answers nor archives, so this one takes over the archive")
                 session.isOriginalLost = true
                 _ = try await session.converge(consent)
             }
             try session.writeHandouts()
             session.warnOfRest()
-            StandardStreams.say("the cluster serves from site \(file.active)")
+            StandardStreams.say(
+                isTrial ? "the rehearsal has succeeded" : "the cluster serves from site \(file.active)")
         }
+    }
+
+    /// Throws if a rehearsal would act on production's machines, or at its addresses.
+    private func checkIsSpare(_ session: Session) throws(CommandError) {
+        guard isTrial, session.found.clusterID != nil, !session.isTrial else { return }
+        throw .usage(
+            "\(path) names machines of the real cluster", remedy: "use --file with a copy that names only spare machines")
     }
 
     private func checkArguments(_ file: ClusterFile) throws {

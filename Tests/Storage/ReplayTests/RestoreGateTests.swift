@@ -122,6 +122,26 @@ import Testing
         #expect(try next.archived().beginning == LogIndex(40))
     }
 
+    /// Only backups state a descent, and those of 0.6.0 do not.
+    @Test func withoutAStatedDescentTheIndexesShowTheParent() throws {
+        let parent = try TestArchive.forty()
+        try parent.piece(11...40)
+        let child = try TestArchive(restoring: parent.store, seen: [], beside: parent)
+        let first = child.last.next.rawValue
+        try child.put("k", "v")
+        try child.piece(first...child.last.rawValue)
+        func branches() throws -> [ClusterID] {
+            let all = try ArchiveInventory(folder: parent.folder, key: parent.key).clusters
+            let own = try #require(all.first { $0.id == child.cluster })
+            #expect(own.descent == nil)
+            return Branch.all(besides: own.source(at: child.last), among: all).map(\.cluster.id)
+        }
+        #expect(try branches() == [])
+        try parent.erase("k")
+        try parent.piece(41...41)
+        #expect(try branches() == [parent.cluster])
+    }
+
     @Test func twoFoldersAreOneArchive() throws {
         let archive = try TestArchive.forty()
         let early = try archive.piece(11...30)

@@ -48,7 +48,8 @@ extension ClusterStatus {
         }
         let behind = nodes.filter { $0.identity?.isIssued(by: newest) == false }
         guard behind.isEmpty else {
-            return ("\(Self.subject(behind, "has", "have")) a certificate of the old authority: kho cert renew", true)
+            let subject = Self.subject(behind, "has", "have")
+            return ("\(subject) a certificate of the old authority; when all clients have ca.crt: kho cert renew", true)
         }
         let counts = nodes.map { $0.identity?.authorityCount ?? 0 }
         let both = zip(nodes, counts).filter { $0.1 > 1 }.map(\.0)

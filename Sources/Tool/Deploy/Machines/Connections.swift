@@ -116,6 +116,9 @@ final class Connections {
         }
     }
 
+    /// Runs nothing more on these machines.
+    func leaveOut(_ names: [String]) { sessions.removeAll { names.contains($0.node.name) } }
+
     /// Throws if a lock was lost.
     func checkLocks() throws(CommandError) {
         guard let lost = sessions.first(where: { $0.program.status != nil }) else { return }

@@ -10,6 +10,8 @@ import NodeFiles
 struct Preflight {
     /// A line for each fault, with its remedy.
     private(set) var faults: [Message] = []
+    /// The machine that each of these lines is about, where the others can do without it.
+    private(set) var unfit: [(name: String, fault: Message)] = []
     /// The same for broken parts of a cluster that exists. They block only the steps that need them.
     private(set) var defects: [Message] = []
     /// The nodes of which the store has backups.
@@ -46,9 +48,12 @@ struct Preflight {
                     defects += own.map { "\(machine.name): \($0)" }
                     continue
                 }
-                if !machine.hasPackages(of: version) { own += Self.faults(installingOn: machine, packages, file) }
+                if !machine.hasPackages(of: version) {
+                    own += [Self.shortage(of: machine, "/usr", Self.packageBytes)].compactMap(\.self)
+                    faults += Self.lacking(on: machine, packages, file).map { "\(machine.name): \($0)" }
+                }
             }
-            faults += own.map { "\(machine.name): \($0)" }
+            for fault in own { blame([machine.name], for: "\(machine.name): \(fault)") }
         }
         if let packages, let level = found.status?.level, !packages.knows(level: level) {
             faults.append("release \(packages.version) cannot run a cluster of level \(level)")
@@ -57,7 +62,7 @@ struct Preflight {
         if let version, isNamed, packages?.precedes("0.7.0") == true {
             faults.append("release \(version) has no bus, public or stewards: use http.NAME")
         }
-        let callers = try checkNetwork(found.machines, file, secrets, connections, mayWrite: mayWrite && faults.isEmpty)
+        let callers = try checkNetwork(found, file, secrets, connections, mayWrite: mayWrite && faults.isEmpty)
         let others = faults.count
         checkStore(by: callers, file, secrets)
         // Otherwise the fault may be a mistake in the file, which must not reach the machines.
@@ -74,6 +79,11 @@ struct Preflight {
         faults.append("the store is empty: copy the old store into it, or /var/backups/kho of \(sender.name)")
     }
 
+    private mutating func blame(_ names: [String], for fault: Message) {
+        faults.append(fault)
+        unfit += names.map { ($0, fault) }
+    }
+
     private static func faults(ofSystem machine: Machine, read span: ClosedRange<Int64>) -> [Message] {
         let report = machine.report
         let system = report.fact("system") ?? []
@@ -81,7 +91,7 @@ struct Preflight {
         guard release >= systems[system.first ?? ""] ?? .max, let time = Int64(report.fact("time")?.first ?? "") else {
             return ["it runs \(system.joined(separator: " ")), not Debian 12, Ubuntu 22.04 or later, with systemd"]
         }
-        var found: [Message] = []
+        var found: [Message] = report.all("unwritable").map { "\($0) is full or read-only" }
         let offset = max(span.lowerBound - time, time - span.upperBound)
         if offset > clockMillisecondsMax {
             let difference = HumanText.duration(seconds: Int(offset / 1_000))
@@ -114,22 +124,22 @@ struct Preflight {
         return "\(path) has \(ByteSize.text((free >> 20) << 20)) free, and needs \(ByteSize.text((needed >> 20) << 20))"
     }
 
-    private static func faults(installingOn machine: Machine, _ packages: Packages?, _ file: ClusterFile) -> [Message] {
+    private static func lacking(on machine: Machine, _ packages: Packages?, _ file: ClusterFile) -> [Message] {
         let architecture = machine.report.fact("architecture")?.first
         let lacking = Packages.names(for: machine.node, machine.report).filter {
             packages?.package($0, for: architecture) == nil
         }
-        let found: [Message] = lacking.map { "\(file.packages) lacks the package \("\($0):\(architecture ?? "")")" }
-        return found + [shortage(of: machine, "/usr", packageBytes)].compactMap(\.self)
+        return lacking.map { "\(file.packages) lacks the package \("\($0):\(architecture ?? "")")" }
     }
 
     /// A port counts as reached if it answers or refuses, since a new machine has nobody to listen there.
     private mutating func checkNetwork(
-        _ machines: [Machine], _ file: ClusterFile, _ secrets: Secrets, _ connections: Connections, mayWrite: Bool
+        _ found: Inspection, _ file: ClusterFile, _ secrets: Secrets, _ connections: Connections, mayWrite: Bool
     ) throws -> [(name: String, program: Program)] {
         func addresses(_ port: Int, of machines: [Machine]) -> [String] {
             machines.map { Endpoint(host: $0.node.host, port: port).description }
         }
+        let machines = found.machines
         let credentials = [Bundle.File("", file.store.configuration(secrets.credentials))]
         let admin = addresses(Reach.adminPort, of: machines)
         let programs = try connections.expect(on: machines) { machine in
@@ -146,12 +156,17 @@ struct Preflight {
         callers.append(("localhost", try Connections.runHere(Bundle(words, for: "", files: credentials))))
         let reports = callers.map { MachineReport($0.program.output) }
         for (caller, report) in zip(callers, reports) {
-            let blocked = report.all("blocked").sorted().joined(separator: ", ")
-            if !blocked.isEmpty { faults.append("\(caller.name) cannot reach \(blocked): open the firewall") }
+            let blocked = report.all("blocked").sorted()
+            guard !blocked.isEmpty else { continue }
+            let fault: Message = "\(caller.name) cannot reach \(blocked.joined(separator: ", ")): open the firewall"
+            let hosts = blocked.compactMap { Endpoint($0)?.host }
+            let ends = machines.filter { $0.name == caller.name || hosts.contains($0.node.host) }.map(\.name)
+            let new = ends.filter { !found.own.map(\.name).contains($0) }
+            if new.isEmpty { defects.append(fault) } else { blame(new, for: fault) }
         }
         for (machine, address) in zip(machines, admin) where !machine.report.has("file", MachineReport.configuration) {
             if reports.contains(where: { $0.has("open", address) }) {
-                faults.append("another program listens at \(address)")
+                blame([machine.name], for: "another program listens at \(address)")
             }
         }
         backedUp = reports.flatMap { $0.all("backups") }.unique

@@ -28,6 +28,10 @@ final class Session {
     private(set) var found: Inspection
     /// Whether the cluster that this one may be a trial of has been found lost.
     var isOriginalLost: Bool = false { didSet { allowStore() } }
+    /// Whether the administrator has said that the cluster is a trial.
+    var isRehearsal: Bool = false
+    /// The faults of the machines that answer and are left out.
+    private var leftOut: [Message] = []
     let secrets: Secrets
     private let packages: Packages?
     /// The release that the machines are to have; nil if they keep theirs.
@@ -61,8 +65,24 @@ final class Session {
             mayWrite: !isDryRun && Self.mayProbe(found, purpose))
         self.secrets = secrets
         self.found = found
+        try await leaveOutUnfit(mayWrite: !isDryRun)
         try pass("the checks have failed, and nothing was changed")
-        for fault in preflight.faults + preflight.defects { StandardStreams.warn(fault) }
+        for fault in leftOut + preflight.faults + preflight.defects { StandardStreams.warn(fault) }
+    }
+
+    /// Treats the machines that fail their checks as if they were off, if the cluster can do without them. Otherwise
+    /// the faults stay, and `pass` throws.
+    private func leaveOutUnfit(mayWrite: Bool) async throws {
+        let names = preflight.unfit.map(\.name)
+        guard purpose == .deploy, !names.isEmpty, found.cluster?.hasLeader == true else { return }
+        connections.leaveOut(names)
+        let rest = try await Inspection(of: file, secrets, by: connections, patience: Self.electionSeconds)
+        guard rest.clusterID == found.clusterID, Self.canSpareAbsent(rest, for: purpose, in: file) else { return }
+        leftOut = preflight.faults.filter(preflight.unfit.map(\.fault).contains)
+        found = rest
+        preflight = try Preflight(
+            rest, of: file, secrets, packages, version: version, by: connections,
+            mayWrite: mayWrite && Self.mayProbe(rest, purpose))
     }
 
     /// Whether the cluster may be a rehearsal beside production. Then nothing is written to the store.
@@ -79,7 +99,7 @@ final class Session {
     /// erasures, so there defects count too.
     private func pass(_ refusal: Message) throws(CommandError) {
         allowStore()
-        let all = preflight.faults + preflight.defects
+        let all = leftOut + preflight.faults + preflight.defects
         guard purpose != .restore(force: true), !(purpose == .deploy ? preflight.faults : all).isEmpty else { return }
         throw .configuration(
             refusal, details: all, remedy: purpose == .deploy ? nil : "correct this, or go on with --force")
@@ -88,12 +108,13 @@ final class Session {
     /// Throws if a broken part has been left out. A whole site that is not active may be, as after a fire.
     func checkIsWhole() throws(CommandError) {
         let message: Message = "the steps that need these parts were left out"
-        if found.absent.contains(where: { node in found.machines.contains { $0.node.site == node.site } }) {
+        let defects = leftOut + preflight.defects
+        if connections.silent.contains(where: { lost in found.machines.contains { $0.node.site == lost.node.site } }) {
             throw .unreachable(
-                message, details: Self.silence(of: connections, in: file).details + preflight.defects,
+                message, details: Self.silence(of: connections, in: file).details + defects,
                 remedy: "kho cluster health; repair them, or replace them in the file")
         }
-        guard preflight.defects.isEmpty else { throw .configuration(message, details: preflight.defects) }
+        guard defects.isEmpty else { throw .configuration(message, details: defects) }
     }
 
     private static func silence(of connections: Connections, in file: ClusterFile) -> CommandError {
@@ -149,7 +170,7 @@ final class Session {
             "the connection to \(lost.node.name) has ended", details: lost.reasons, remedy: "repeat the command")
     }
 
-    var runner: StepRunner { StepRunner(file, secrets, packages, connections, after: found) }
+    var runner: StepRunner { StepRunner(file, secrets, packages, connections, after: found, isTrial: isRehearsal) }
 
     /// Plans and acts until nothing is left to do. Returns whether there was anything.
     ///

@@ -14,6 +14,8 @@ struct StepRunner {
     private let packages: Packages?
     private let connections: Connections
     private let found: Inspection
+    /// Whether a new query node spares the old cluster without a question.
+    private let isTrial: Bool
     /// The administration addresses of the members that have answered last. Other machines may have an old cluster.
     private var members: [Endpoint]
 
@@ -22,13 +24,14 @@ struct StepRunner {
 
     init(
         _ file: ClusterFile, _ secrets: Secrets, _ packages: Packages?, _ connections: Connections,
-        after found: Inspection
+        after found: Inspection, isTrial: Bool
     ) {
         self.file = file
         self.secrets = secrets
         self.packages = packages
         self.connections = connections
         self.found = found
+        self.isTrial = isTrial
         members = found.own.map(\.node.admin)
     }
 
@@ -47,7 +50,8 @@ struct StepRunner {
         case .add(let name):
             try await waitForAnswers(of: machines.map(\.node.admin))
             try await waitUntilWorking([])
-            try kho(["member", "add"] + machines.flatMap { ["--learner", $0.node.admin.description] })
+            let learners = machines.flatMap { ["--learner", $0.node.admin.description] }
+            try kho(["member", "add"] + learners + (isTrial ? ["--trial"] : []))
             try await waitUntilWorking([name])
         case .promote(let name):
             try await waitUntilWorking([name])

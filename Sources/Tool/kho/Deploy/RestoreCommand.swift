@@ -22,6 +22,8 @@ struct RestoreCommand: AsyncParsableCommand {
     var dryRun: Bool = false
     @Flag(help: "Go on despite failed checks, old members that answer, and gaps in the archive.")
     var force: Bool = false
+    @Flag(help: "Rehearse on spare machines: never write to the archive, even if the old cluster is down.")
+    var trial: Bool = false
 
     func run() async throws {
         var restoration = Restoration(path: file.file)
@@ -32,6 +34,7 @@ struct RestoreCommand: AsyncParsableCommand {
         restoration.confirmation = cluster
         restoration.isDryRun = dryRun
         restoration.force = force
+        restoration.isTrial = trial
         try await restoration.run()
     }
 }
