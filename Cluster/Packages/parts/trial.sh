@@ -29,6 +29,11 @@ leaves_alone 0 "nothing to do" kho deploy --file trial.toml
 is_trial
 first=$(kho cluster status --context bac-giang-trial -o json | jq -r .clusterID)
 
+say "the rehearsal's data does not pass for a restoration once production has gone on"
+query=${address[q1]} expect as owner put ho-kinh-doanh 9000000001 name=Sau commune=viet-yen
+until_done has_stored n1 "$(applied_index)"
+leaves_alone 1 "an earlier rehearsal" kho restore --file trial.toml --cluster bac-giang
+
 say "a second one cannot reach production, and logs in once on each machine"
 logins() { for name in n2 q2; do journal $name -u ssh --since "@$1" | grep -c '^Accepted'; done | xargs; }
 moment=$(applied_index)

@@ -11,6 +11,7 @@ export KHO_LANG=${arguments[0]} LC_ALL=C.UTF-8 PATH=$PATH:/usr/sbin:/sbin DEBIAN
 export KHO_IN_DEPLOY=1 RCLONE_S3_NO_HEAD=true
 config=/etc/kho/khod.toml data=/var/lib/kho/data key=/var/lib/kho/keys/backup.key marks=/run/kho-deploy
 gateways=(kho-http kho-bus kho-public kho-stewards) site=/etc/apache2/sites-available/kho-stewards.conf
+withheld=/var/backups/kho/withheld
 stamp=$(date -u +%Y%m%dT%H%M%SZ)
 umask 022
 cd /
@@ -108,6 +109,7 @@ look() {
     for path in "$data".[0-9]*; do
         if audits "$path" is_kept; then echo "aside $path"; else echo "unkept $path"; fi
     done
+    [ ! -f /var/lib/kho/replaced ] || echo "founded $(stat -c %Y /var/lib/kho/replaced)"
     echo "time $(date +%s%3N)"
 }
 
@@ -162,6 +164,8 @@ files() {
     local owner path new name number=0
     install -d -o kho -g kho -m 750 /var/lib/kho /var/backups/kho
     install -d -o kho -g kho -m 700 /var/lib/kho/keys
+    # A machine that is set up anew must not send what a rehearsal has queued.
+    if [ -e $withheld ] && [ ! -e $config ]; then rm -rf /var/backups/kho/{outbox,ends}; fi
     while read -r -u 3 owner path; do
         new=$bundle/file-$((number++))
         ! cmp -s "$new" "$path" || continue
@@ -261,6 +265,7 @@ retire() {
 # withhold [ID]: stops all that writes to the store. What the trial of this id has queued is never sent.
 withhold() {
     serve -kho-archive -kho-backup.timer -kho-drill.timer
+    install -D -m 644 /dev/null $withheld
     [ -z "${1:-}" ] || rm -rf /var/backups/kho/{outbox,ends}/{pieces,logs}/"$1"
 }
 
@@ -291,7 +296,7 @@ serve() {
             continue
         fi
         [ "$unit" != apache2 ] || apache2ctl configtest
-        [ "$unit" != kho-archive ] || own_store
+        [ "$unit" != kho-archive ] || { rm -f $withheld && own_store; }
         systemctl -q enable "$unit"
         if is_stale "$unit" || ! systemctl -q is-active "$unit"; then start_unit "$unit"; fi
     done

@@ -51,13 +51,16 @@ package struct Restoration {
             session.isRehearsal = isTrial
             try checkIsSpare(session)
             var consent = Session.Consent(isDryRun: isDryRun, yes: confirmation != nil)
-            if target == nil, isRestored(session) {
+            if target == nil, !isTrial, isRestored(session) {
+                try session.checkIsCurrent()
                 StandardStreams.note("the cluster has been restored already")
                 if !isDryRun { try activate(file) }
             } else {
-                if target == nil { try checkIsLost(session, voters: voters) }
+                if target == nil, !isTrial { try checkIsLost(session, voters: voters) }
                 guard try await begin(in: session, at: target, consent) else { return }
                 consent.yes = true
+                // Only the restored data tells the old cluster's addresses.
+                if isTrial, !session.isTrial { try await session.run([.setAside(session.found.own.map(\.name))]) }
                 try checkIsSpare(session)
             }
             _ = try await session.converge(consent) { step in
@@ -218,7 +221,7 @@ package struct Restoration {
     /// Prints where each source ends, and returns the newest.
     private func choose(in session: Session, readingOn name: String) throws -> RestoreSource {
         let found = session.found
-        let positions = try found.own.filter { clusterID ?? $0.cluster == $0.cluster }.compactMap {
+        let positions = try found.own.filter { !isTrial && clusterID ?? $0.cluster == $0.cluster }.compactMap {
             try position(of: $0, in: session)
         }
         var sources = positions.filter { session.file[$0.node ?? ""]?.isQuery == false }

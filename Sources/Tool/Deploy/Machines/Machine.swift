@@ -15,6 +15,8 @@ struct Machine {
     var archives: Bool = false
     /// False in a trial, and while it cannot use the store. Then the units of the archive are left as they are.
     var usesStore: Bool = true
+    /// The instances of `kho-http` that machines which are left out are to run. It stops none of these.
+    var awaitedGateways: [Gateway.Purpose] = []
 
     var name: String { node.name }
     var runs: Bool { report.has("active", "khod") }
@@ -101,7 +103,7 @@ struct Machine {
             let isOwn = report.text(purpose.configurationPath)?.hasPrefix(NodeSettings.header) == true
             if node.gateways.contains(where: { $0.purpose == purpose }) || !isOwn && report.has("stale", purpose.name) {
                 units.append(purpose.name)
-            } else if isOwn, report.has("enabled", purpose.name) {
+            } else if isOwn, report.has("enabled", purpose.name), !awaitedGateways.contains(purpose) {
                 units.append("-" + purpose.name)
             }
         }

@@ -61,7 +61,7 @@ struct Situation: Equatable {
     var machines: [Machine]
     /// The nodes of the file that do not answer, and are left as they are.
     var absent: [String] = []
-    /// Those of them that are to take a place at the active site. No member that may be needed leaves before them.
+    /// Those of them that are to take a member's place. No member that may be needed leaves before them.
     var awaited: [String] = []
     /// Nil if no machine has data. Data of any other cluster is of one that this one has replaced.
     var cluster: Cluster?

@@ -76,7 +76,11 @@ struct Inspection {
         // Nobody takes over from a node that may archive when it is back.
         if machines.contains(where: { Self.archives($0) && !$0.node.isQuery }) { already += absent.map(\.name) }
         let archivers = Situation.archivers(among: machines.map(\.node) + absent, already: already)
-        for index in machines.indices { machines[index].archives = archivers.contains(machines[index].name) }
+        let awaited = absent.flatMap(\.gateways).map(\.purpose)
+        for index in machines.indices {
+            machines[index].archives = archivers.contains(machines[index].name)
+            machines[index].awaitedGateways = awaited
+        }
         try checkReplacements()
         registrations = try file.registrations(of: machines, secrets)
         try await findCluster(beside: connections.silent.map(\.node))
@@ -278,7 +282,10 @@ struct Inspection {
         var situation = Situation(machines: described, cluster: cluster, hasArchive: hasArchive)
         situation.absent = absent.map(\.name)
         situation.awaited = absent.filter { node in
-            node.site == file.active && (try? status?.member(node.name))?.isVoter != !node.isQuery
+            let member = try? status?.member(node.name)
+            guard node.site != file.active else { return member?.isVoter != !node.isQuery }
+            // It may be the successor of a working member that has left the file.
+            return member == nil && status?.nodes.contains { $0.works && file[$0.name] == nil } == true
         }.map(\.name)
         situation.hasSecrets = try secrets.isComplete()
         situation.hasGateways = registrations.isEmpty

@@ -161,7 +161,11 @@ struct Preflight {
             let fault: Message = "\(caller.name) cannot reach \(blocked.joined(separator: ", ")): open the firewall"
             let hosts = blocked.compactMap { Endpoint($0)?.host }
             let ends = machines.filter { $0.name == caller.name || hosts.contains($0.node.host) }.map(\.name)
-            let new = ends.filter { !found.own.map(\.name).contains($0) }
+            // A node that is to join or to get a vote needs all its links.
+            let new = ends.filter { name in
+                !found.own.map(\.name).contains(name)
+                    || file.voters.map(\.name).contains(name) && (try? found.status?.member(name))?.isVoter == false
+            }
             if new.isEmpty { defects.append(fault) } else { blame(new, for: fault) }
         }
         for (machine, address) in zip(machines, admin) where !machine.report.has("file", MachineReport.configuration) {

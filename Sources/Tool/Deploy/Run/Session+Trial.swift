@@ -30,6 +30,18 @@ extension Session {
         return true
     }
 
+    /// Throws if the cluster is left from a rehearsal, after which the original has gone on.
+    func checkIsCurrent() throws {
+        let founded = found.own.compactMap { Int64($0.report.fact("founded")?.first ?? "") }.max()
+        guard !found.isArchived, isTrial || found.cluster?.unfenced.isEmpty == false, let founded,
+            let last = try archiveEnds()?.map(\.time).max(), last > founded * 1_000
+        else { return }
+        throw CommandError(
+            8005, "these machines have an earlier rehearsal, which lacks the archive's later writes and erasures",
+            details: found.own.map { .verbatim($0.name) },
+            remedy: "to restore, stop khod there and move /var/lib/kho/data aside; to rehearse again, --trial")
+    }
+
     /// The last entry of each period of the archive; nil if that cannot be read.
     private func archiveEnds() throws -> [(index: Int64, time: Int64)]? {
         let reader = Array(found.own.filter { preflight.readers.contains($0.name) }.prefix(1))

@@ -104,7 +104,13 @@ struct StepRunner {
     /// Starts the archive's units everywhere, and then one instance of `kho-http` at a time, each until it is ready.
     private func serve(_ machines: [Machine]) throws {
         let web = Gateway.Purpose.allCases.map(\.name) + ["apache2"]
-        try connections.expect(on: machines) { Bundle(["serve"] + $0.units.filter { !web.contains($0) }, for: $0.name) }
+        let stops = web.map { "-" + $0 }
+        func serve(on machines: [Machine], _ isChosen: (String) -> Bool) throws {
+            try connections.expect(on: machines.filter { $0.units.contains(where: isChosen) }) {
+                Bundle(["serve"] + $0.units.filter(isChosen), for: $0.name)
+            }
+        }
+        try serve(on: machines) { !(web + stops).contains($0) }
         let all = machines.flatMap { machine in machine.units.filter(web.contains).map { (machine, $0) } }
         // Those that are down come first, so that a mistake takes no second one out of service.
         for wasActive in [false, true] {
@@ -114,9 +120,12 @@ struct StepRunner {
                     let monitor = file.settings.addresses(of: gateway.purpose, on: machine.node).monitor
                     words = ["gateway", unit, monitor.host, String(monitor.port)]
                 }
+                // It may need the port of an instance that leaves.
+                try serve(on: [machine], stops.contains)
                 try connections.expect(on: [machine]) { Bundle(words, for: $0.name) }
             }
         }
+        try serve(on: machines, stops.contains)
     }
 
     /// Stops the machine of a removed member, if the file no longer has it and it still has that member's data.
@@ -261,7 +270,8 @@ struct StepRunner {
                 let index = target ?? committed
                 target = index
                 if waiting.allSatisfy({ $0.works && $0.replica?.appliedIndex ?? 0 >= index }) { return }
-                if waiting.allSatisfy({ $0.answer?.knowsLeader == true }) { heard = clock.seconds }
+                let isHung = waiting.contains { $0.replica?.hungSyncMilliseconds != nil }
+                if !isHung, waiting.allSatisfy({ $0.answer?.knowsLeader == true }) { heard = clock.seconds }
             }
             guard clock.seconds < heard + Self.patienceSeconds else {
                 let down = waiting.filter { !$0.works }.map(\.name)
