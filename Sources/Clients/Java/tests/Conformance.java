@@ -71,7 +71,26 @@ public final class Conformance {
         System.exit(0);
     }
 
+    /** Does the step on a thread, and interrupts that after so many seconds. */
+    private Map<String, Object> abandon(Caller caller, Map<String, Object> step, double seconds) {
+        Map<String, Object> plain = new HashMap<>(step);
+        plain.remove("abandon");
+        Thread call = new Thread(() -> answer(caller, plain));
+        long millis = Math.max(1, Math.round(seconds * 1_000));
+        call.start();
+        try {
+            call.join(millis);
+            call.interrupt();
+            call.join(Math.max(1, 10_000 - millis));
+        } catch (InterruptedException e) {
+            call.interrupt();
+            Thread.currentThread().interrupt();
+        }
+        return Map.of("ended", !call.isAlive());
+    }
+
     private Map<String, Object> answer(Caller caller, Map<String, Object> step) {
+        if (step.get("abandon") instanceof Number seconds) return abandon(caller, step, seconds.doubleValue());
         if (step.get("deadline") instanceof Long seconds) caller = caller.deadline(Duration.ofSeconds(seconds));
         if (step.get("maxAge") instanceof Long seconds) caller = caller.maxAge(Duration.ofSeconds(seconds));
         try {
@@ -128,7 +147,9 @@ public final class Conformance {
                 List<Object> ids = new ArrayList<>();
                 try (Scan records = caller.scan(dataset, query)) {
                     answer.put("disclosed", records.disclosure() != 0);
-                    for (KhoRecord record : records) {
+                    long take = (Long) step.getOrDefault("take", Long.MAX_VALUE);
+                    while (rows.size() < take && records.hasNext()) {
+                        KhoRecord record = records.next();
                         rows.add(Map.of("key", record.key(), "record", record(record)));
                         ids.add(id(record));
                     }
@@ -178,12 +199,15 @@ public final class Conformance {
     }
 
     private List<Object> together(Caller caller, List<Map<String, Object>> steps) {
+        List<Object> answers = new ArrayList<>();
         List<Future<Map<String, Object>>> begun = new ArrayList<>();
         for (Map<String, Object> step : steps) begun.add(threads.submit(() -> answer(caller, step)));
-        List<Object> answers = new ArrayList<>();
         try {
             for (Future<Map<String, Object>> one : begun) answers.add(one.get());
-        } catch (InterruptedException | ExecutionException e) {
+        } catch (InterruptedException e) {
+            begun.forEach(one -> one.cancel(true));
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException e) {
             throw new IllegalStateException(e);
         }
         return answers;

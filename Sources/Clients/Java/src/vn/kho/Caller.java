@@ -102,8 +102,7 @@ public class Caller {
     private Optional<KhoRecord> get(String dataset, String key, List<String> names) {
         byte[] bytes = Bytes.key(key);
         Attempt attempt = attempt();
-        return new Reading(this, dataset(dataset), attempt).ask(seen -> {
-            int[] numbers = seen.numbers(names);
+        return new Reading(this, dataset(dataset), names, attempt).ask((seen, numbers) -> {
             Answers.Found found = Answers.Found.read(core.requester.call(Opcode.GET, Opcode.RECORD, token, attempt,
                     Requests.get(context, seen.number(), numbers, bytes)));
             if (found.record() == null) return new Reading.Reply<>(Optional.empty(), found.info().policyIndex());
@@ -131,10 +130,10 @@ public class Caller {
         for (String key : left) bytes.add(Bytes.key(key));
         Map<String, KhoRecord> found = new LinkedHashMap<>();
         Attempt attempt = attempt();
-        Reading reading = new Reading(this, dataset(dataset), attempt);
+        Reading reading = new Reading(this, dataset(dataset), names, attempt);
         for (int done = 0; done < left.size();) {
             List<byte[]> part = bytes.subList(done, Math.min(left.size(), done + Limits.MULTIGET_KEYS));
-            List<KhoRecord> records = reading.ask(seen -> getPart(seen, seen.numbers(names), part, attempt));
+            List<KhoRecord> records = reading.ask((seen, numbers) -> getPart(seen, numbers, part, attempt));
             for (KhoRecord record : records) {
                 if (record != null) found.put(left.get(done), record);
                 done++;

@@ -16,7 +16,7 @@ import javax.net.ssl.SSLSocket;
 
 /**
  * A connection to a node, shared by any number of threads. One thread reads it and one writes it, so that no caller waits
- * for a socket beyond its deadline.
+ * for a socket beyond its deadline. The connection ends with either thread.
  */
 final class Connection {
     /** Bytes that are written at once. */
@@ -29,6 +29,7 @@ final class Connection {
     final String address;
     /** What it was made with. */
     final Identity identity;
+    final long openedAt = System.nanoTime();
     private final SSLSocket tls;
     private final Socket plain;
     private final InputStream in;
@@ -56,6 +57,10 @@ final class Connection {
     volatile boolean isSilent;
     /** Whether the node has sent GOAWAY. It may still work. */
     volatile boolean wasSentAway;
+    /** A caller ran out of memory, and may have leaked a stream or damaged the queue. The next tick ends it. */
+    volatile boolean isBroken;
+    /** The first reason why it takes no new requests; null while it does. */
+    volatile String leftBecause;
 
     /**
      * @param tls connected, and its peer checked
@@ -100,9 +105,9 @@ final class Connection {
         }
     }
 
-    // Greeting and reading: one thread.
+    // Greeting, then reading on one thread.
 
-    /** Sends HELLO and waits for WELCOME. */
+    /** Sends HELLO, waits for WELCOME, and starts the reader and the writer. */
     void greet(byte[] hello) throws IOException, Malformed, KhoException {
         OutputStream out = tls.getOutputStream();
         out.write(Frame.bytes(Opcode.HELLO, 0, hello));
@@ -124,14 +129,14 @@ final class Connection {
         } finally {
             lock.unlock();
         }
+        Runnable cleanup = () -> end(Threads.FAILED);
+        Threads.start("kho-write " + address, this::write, cleanup);
+        Threads.start("kho-read " + address, this::read, cleanup);
         welcome = greeting;
-        Thread writer = new Thread(this::write, "kho-write " + address);
-        writer.setDaemon(true);
-        writer.start();
     }
 
     /** Hands out answers until the connection ends. */
-    void read() {
+    private void read() {
         try {
             while (true) take(Frame.read(in, Limits.FRAME_BYTES));
         } catch (Malformed e) {
@@ -155,8 +160,7 @@ final class Connection {
                 case PONG -> { }
                 case GO_AWAY -> {
                     wasSentAway = true;
-                    hasRoom.signalAll();
-                    closeIfDrained();
+                    retire("the node sent GOAWAY");
                 }
                 case CONNECTION_ERROR -> throw new IOException(new NodeError(new Input(frame.body)).toString());
                 default -> throw new Malformed(state.violation, ErrorNumbers.name(state.violation));
@@ -237,10 +241,9 @@ final class Connection {
 
     // Callers.
 
-    /** Sends a request and waits for its answer, which may be an ERROR. */
-    Frame call(Opcode opcode, byte[] body, long deadline) throws Stopped {
-        Pending request = send(opcode, body, 1, deadline);
-        return next(request, deadline);
+    /** Sends a request and waits for its answer, as {@link #next} does. */
+    Input call(Opcode opcode, byte[] body, Opcode answer, long deadline) throws Stopped, Malformed {
+        return next(send(opcode, body, 1, deadline), answer, deadline);
     }
 
     /** Sends a request; waits for a free stream if there is none. */
@@ -300,20 +303,21 @@ final class Connection {
         }
     }
 
-    /** The next frame of a request's answer. Whoever is not answered in time waits no more. */
-    Frame next(Pending request, long deadline) throws Stopped {
-        Stopped.Why why = Stopped.Why.TIMED_OUT;
+    /**
+     * The body of the answer's next frame, which must be of this kind. An ERROR is thrown as a {@link KhoException}.
+     * The deadline and an interrupt abandon the request.
+     */
+    Input next(Pending request, Opcode answer, long deadline) throws Stopped, Malformed {
+        Frame frame;
         try {
-            Frame frame = request.take(deadline);
-            if (frame != null) return frame;
+            frame = request.take(deadline);
         } catch (InterruptedException e) {
-            why = Stopped.Why.INTERRUPTED;
+            throw new Stopped(Stopped.Why.INTERRUPTED, abandon(request), "interrupted");
         }
-        boolean wasSent = abandon(request);
-        // It may have come at the last moment.
-        Frame late = request.poll();
-        if (late != null) return late;
-        throw new Stopped(why, wasSent, "no answer before the deadline");
+        if (frame == null) throw new Stopped(Stopped.Why.TIMED_OUT, abandon(request), "no answer before the deadline");
+        if (frame.opcode == answer.number) return new Input(frame.body);
+        if (frame.opcode != Opcode.ERROR.number) throw Malformed.body("an answer of the kind " + frame.opcode);
+        throw KhoException.of(welcome.refusal(new Input(frame.body)));
     }
 
     /** Grants a scan another batch. */
@@ -322,10 +326,11 @@ final class Connection {
         try {
             if (pending.length <= scan.stream || pending[scan.stream] != scan || scan.isAbandoned) return;
             scan.credit++;
+            // Under the lock, or the stream's number could belong to the next request by then.
+            post(new Outgoing(Frame.bytes(Opcode.SCAN_CREDIT, scan.stream, Requests.scanCredit(1)), null));
         } finally {
             lock.unlock();
         }
-        post(new Outgoing(Frame.bytes(Opcode.SCAN_CREDIT, scan.stream, Requests.scanCredit(1)), null));
     }
 
     /** Nobody waits for the request any more. Returns whether the node may have received it. */
@@ -348,22 +353,23 @@ final class Connection {
 
     // Who asks.
 
-    /** Whose requests this token makes on this connection; null if that was not asked for yet. */
-    Answers.Bound bound(String token) {
-        return handles.get(token);
+    /** Whose requests this token makes on this connection. Sends BIND if that is not known yet. */
+    Answers.Bound bind(String token, long deadline) throws Stopped, Malformed {
+        Answers.Bound bound = handles.get(token);
+        if (bound != null) return bound;
+        if (!hasRoomForHandle()) throw new Stopped(Stopped.Why.LOST, false, "the connection has no handle left");
+        bound = Answers.Bound.read(call(Opcode.BIND, Requests.bind(Bytes.utf8(token)), Opcode.BOUND, deadline));
+        handles.put(token, bound);
+        return bound;
     }
 
     /** False if the connection has as many handles as it may: another must take its place. */
-    boolean hasRoomForHandle() {
+    private boolean hasRoomForHandle() {
         if (handles.size() < welcome.handles()) return true;
         // The node has dropped those that ended. If its clock is behind, a token that is bound again has the same handle.
         long now = System.currentTimeMillis();
         handles.values().removeIf(bound -> bound.ends() != 0 && bound.ends() < now);
         return handles.size() < welcome.handles();
-    }
-
-    void bind(String token, Answers.Bound bound) {
-        handles.put(token, bound);
     }
 
     void unbind(String token, Answers.Bound bound) {
@@ -379,7 +385,9 @@ final class Connection {
         lock.lock();
         try {
             if (state.isClosed()) return false;
-            if (welcome == null) {
+            if (isBroken) {
+                failure = "the client ran out of memory";
+            } else if (welcome == null) {
                 if (now - greetBy > 0) failure = "the node accepted the connection and did not greet in time";
             } else if (state.underWay() > 0) {
                 long silence = now - lastHeard;
@@ -423,9 +431,10 @@ final class Connection {
     }
 
     /** Takes no new requests, and closes when those under way are answered. */
-    void retire() {
+    void retire(String reason) {
         lock.lock();
         try {
+            if (leftBecause == null) leftBecause = reason;
             state.drain();
             hasRoom.signalAll();
             closeIfDrained();
@@ -442,24 +451,24 @@ final class Connection {
         hasRoom.signalAll();
     }
 
-    /** Ends the connection at once: whatever is under way is lost. */
+    /** Ends the connection at once: whatever is under way is lost. It can be repeated if it fails halfway. */
     void end(String reason) {
-        List<Pending> lost = new ArrayList<>();
         lock.lock();
         try {
             if (closedBecause == null) closedBecause = reason;
+            if (leftBecause == null) leftBecause = reason;
             state.close();
-            for (int stream = 0; stream < pending.length; stream++) {
-                if (pending[stream] != null) lost.add(pending[stream]);
-                pending[stream] = null;
-            }
             outgoing.clear();
             hasOutput.signal();
             hasRoom.signalAll();
+            for (int stream = 0; stream < pending.length; stream++) {
+                Pending lost = pending[stream];
+                if (lost != null) lost.end(new Stopped(Stopped.Why.LOST, lost.isSent, closedBecause));
+                pending[stream] = null;
+            }
         } finally {
             lock.unlock();
         }
-        for (Pending request : lost) request.end(new Stopped(Stopped.Why.LOST, request.isSent, reason));
         try {
             plain.close();
         } catch (IOException e) {

@@ -17,7 +17,7 @@ final class Connector {
         final CountDownLatch isOver = new CountDownLatch(1);
         volatile Connection connection;
         /** If no node could be connected: what was found at each, and what a node said that would say so again. */
-        volatile String reasons;
+        volatile String reasons = Threads.FAILED;
         volatile KhoException refusal;
     }
 
@@ -25,7 +25,17 @@ final class Connector {
     private record Candidate(String node, Connection like) {}
 
     /** Why a client tries other nodes while it has a connection. */
-    private enum Move { SILENT, IMPAIRED, NOT_PREFERRED }
+    enum Move {
+        SILENT("the node is silent"), IMPAIRED("the node is impaired"), NOT_PREFERRED("a preferred node answers again");
+
+        final String reason;
+
+        Move(String reason) {
+            this.reason = reason;
+        }
+    }
+
+    private static final System.Logger LOG = System.getLogger("vn.kho");
 
     /** How often the certificate files are read while there is a connection. */
     private static final long RELOAD_NANOS = 5_000_000_000L;
@@ -83,8 +93,8 @@ final class Connector {
     private synchronized Round begin(long deadline) {
         List<Candidate> candidates = candidates(System.nanoTime());
         Round next = new Round();
+        Threads.start("kho-connect", () -> dial(next, candidates, deadline), next.isOver::countDown);
         round = next;
-        start(() -> dial(next, candidates, deadline), "kho-read");
         return next;
     }
 
@@ -103,14 +113,7 @@ final class Connector {
         return candidates;
     }
 
-    private static Thread start(Runnable body, String name) {
-        Thread thread = new Thread(body, name);
-        thread.setDaemon(true);
-        thread.start();
-        return thread;
-    }
-
-    /** Tries every node, and goes on as the reader of the first that answers. */
+    /** Tries the nodes until one answers. */
     private void dial(Round round, List<Candidate> candidates, long deadline) {
         StringBuilder reasons = new StringBuilder("no node answers");
         boolean areStrangers = true;
@@ -126,11 +129,10 @@ final class Connector {
             try {
                 Connection connection = connect(node, identity, isLast ? Long.MAX_VALUE : half, candidate.like);
                 if (connection == null) continue;
-                publish(round, connection);
+                Connection old = publish(round, connection, "the certificate files have changed");
                 lastFailure = null;
                 if (connection.welcome().isImpaired()) move(connection, Move.IMPAIRED, choice.order(System.nanoTime()));
-                Thread.currentThread().setName("kho-read " + node);
-                connection.read();
+                report(old, connection);
                 return;
             } catch (KhoException e) {
                 // A node's own words. Another may take this client, if it is not the client's fault.
@@ -150,7 +152,6 @@ final class Connector {
         round.reasons = reasons + files.fault();
         // Whose certificate is no node's today, will have none in a second.
         if (areStrangers) round.refusal = KhoException.unavailable(round.reasons);
-        round.isOver.countDown();
     }
 
     /** Null for a node of another cluster than that of {@code like}: an old site may not be fenced yet. */
@@ -168,35 +169,32 @@ final class Connector {
         return null;
     }
 
-    /** Tries these nodes on a thread, which goes on as the reader of the first that is well. */
+    /** Tries these nodes on a thread, and moves to the first that is well. */
     private synchronized void move(Connection old, Move why, List<String> nodes) {
         if (isSearching && why == Move.SILENT || nodes.isEmpty()) return;
-        start(() -> {
-            Connection found = search(old, why, nodes);
-            if (found != null) found.read();
-        }, "kho-read");
+        Threads.start("kho-connect", () -> search(old, why, nodes), () -> endSearch(why));
         if (why == Move.SILENT) isSearching = true;
     }
 
-    private Connection search(Connection old, Move why, List<String> nodes) {
-        try {
-            for (String node : nodes) {
-                if (node.equals(old.address) || !isWanted(old, why)) continue;
-                try {
-                    Connection found = connect(node, files.reload(), Long.MAX_VALUE, old);
-                    if (found == null) continue;
-                    if (!found.welcome().isImpaired() && replace(old, found, why)) return found;
-                    found.end("the client stays at its node");
-                } catch (IOException | Malformed | KhoException e) {
-                    // The client has a connection, so no call needs the reason.
+    private void search(Connection old, Move why, List<String> nodes) {
+        for (String node : nodes) {
+            if (node.equals(old.address) || !isWanted(old, why)) continue;
+            try {
+                Connection found = connect(node, files.reload(), Long.MAX_VALUE, old);
+                if (found == null) continue;
+                if (!found.welcome().isImpaired() && replace(old, found, why)) {
+                    report(old, found);
+                    return;
                 }
-            }
-            return null;
-        } finally {
-            synchronized (this) {
-                if (why == Move.SILENT) isSearching = false;
+                found.end("the client stays at its node");
+            } catch (IOException | Malformed | KhoException e) {
+                // The client has a connection, so no call needs the reason.
             }
         }
+    }
+
+    private synchronized void endSearch(Move why) {
+        if (why == Move.SILENT) isSearching = false;
     }
 
     private synchronized boolean isWanted(Connection old, Move why) {
@@ -205,8 +203,9 @@ final class Connector {
 
     private synchronized boolean replace(Connection old, Connection found, Move why) {
         if (!isWanted(old, why)) return false;
-        round = new Round();
-        publish(round, found);
+        Round next = new Round();
+        publish(next, found, why.reason);
+        round = next;
         if (why != Move.NOT_PREFERRED) choice.failed(old.address, System.nanoTime());
         if (why == Move.SILENT) {
             choice.leftSilentNode(System.nanoTime());
@@ -215,23 +214,28 @@ final class Connector {
         return true;
     }
 
-    private synchronized void publish(Round round, Connection connection) {
+    /** Makes it the current connection. Returns the previous one, if any, which is retired for this reason. */
+    private synchronized Connection publish(Round round, Connection connection, String reason) {
         choice.learn(connection.welcome().queryNodes());
         if (isClosed) connection.end("the client was closed");
         Connection old = current;
         current = connection;
-        if (old != null) old.retire();
+        if (old != null) old.retire(reason);
         round.connection = connection;
         round.isOver.countDown();
+        return old;
     }
 
-    /** The next request goes to another node. What is under way on the connection is still answered. */
-    void leave(Connection connection) {
-        connection.retire();
+    /** Logs a change of node. No lock is held and no call waits, since a log handler may be slow. */
+    private static void report(Connection old, Connection next) {
+        if (old == null || old.address.equals(next.address)) return;
+        LOG.log(System.Logger.Level.INFO,
+                "changed from node " + old.address + " to " + next.address + ": " + old.leftBecause);
     }
 
-    boolean hasAlternatives() {
-        return choice.hasAlternatives();
+    /** Whether another node is worth trying when this one cannot answer. */
+    boolean mayLeave(Connection connection) {
+        return choice.mayLeave(connection.address, connection.openedAt, System.nanoTime());
     }
 
     void close() {
@@ -248,7 +252,14 @@ final class Connector {
 
     private synchronized void watch(Connection connection) {
         all.add(connection);
-        if (watch == null) watch = start(this::keepWatch, "kho-watch");
+        if (watch == null) watch = Threads.start("kho-watch", this::keepWatch, this::endWatch);
+    }
+
+    /** A watch that has died ends its connections. The next connection starts another. */
+    private synchronized void endWatch() {
+        if (watch != Thread.currentThread()) return;
+        for (Connection connection : all) connection.end(Threads.FAILED);
+        watch = null;
     }
 
     /**
@@ -274,7 +285,7 @@ final class Connector {
 
     private void keepWatch() {
         long reloaded = System.nanoTime();
-        while (true) {
+        while (!Thread.currentThread().isInterrupted()) {
             LockSupport.parkNanos(Math.min(silenceNanos, NodeChoice.FIRST_OVERDUE_NANOS) / 4);
             List<Connection> open;
             synchronized (this) {

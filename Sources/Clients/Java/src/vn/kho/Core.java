@@ -1,22 +1,24 @@
 package vn.kho;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** What all callers of a client share: the connection, descriptions of datasets, and sessions of writes. */
 final class Core {
     /** A dataset as a system sees it, and the policy index as of which it does. */
     record Known(Dataset dataset, long policy, List<Answers.PausedField> paused, boolean hasPause) {
-        /** The refusal, or PAUSED if it is about a field that only a pause hides. */
-        KhoException explained(KhoException refusal) {
+        /** Throws PAUSED if one of these fields is paused, since an answer would show it as null. Null names none. */
+        void refusePaused(int[] numbers) {
+            if (numbers == null) return;
             for (Answers.PausedField each : paused) {
-                if (each.field().name().equals(refusal.unknownField)) return KhoException.paused(each.until());
+                boolean isAsked = Arrays.binarySearch(numbers, each.field().number()) >= 0;
+                if (isAsked && dataset.field(each.field().name()) == null) throw KhoException.paused(each.until());
             }
-            return refusal;
         }
 
-        /** The dataset with its paused fields: only a node knows whether the pause is all that forbids a write. */
-        Dataset toWrite() {
+        /** The dataset with its paused fields. A request may name them, so that the node refuses it and logs that. */
+        Dataset withPaused() {
             if (paused.isEmpty()) return dataset;
             List<Field> fields = new ArrayList<>(dataset.fields());
             for (Answers.PausedField each : paused) fields.add(each.field());

@@ -28,7 +28,7 @@ final class Counting {
     }
 
     long records(String code) {
-        return new Reading(caller, code, attempt).ask(this::ask);
+        return new Reading(caller, code, null, attempt).ask((seen, fields) -> ask(seen));
     }
 
     /** Ascending by value, null first. */

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
+import java.net.SocketOption;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.Collection;
@@ -17,6 +18,8 @@ import javax.net.ssl.SSLSocket;
 /** Opens connections: TCP, TLS 1.3 with certificates on both sides, who the node is, and its greeting. */
 final class Dialler {
     private static final String PROTOCOL = "kho/1";
+    /** Idle time before the first probe. Firewalls drop a connection long before the usual two hours. */
+    private static final int KEEPALIVE_SECONDS = 60;
 
     private final Settings settings;
 
@@ -54,6 +57,7 @@ final class Dialler {
         Connection connection = null;
         try {
             plain.setTcpNoDelay(true);
+            keepAlive(plain);
             SSLSocket tls = (SSLSocket) identity.context.getSocketFactory()
                     .createSocket(plain, address.getHostString(), address.getPort(), true);
             SSLParameters parameters = tls.getSSLParameters();
@@ -67,7 +71,7 @@ final class Dialler {
             check(tls, address.getHostString(), identity.name);
             connection.greet(Requests.hello(Requests.FEATURES, settings.program(), settings.programVersion()));
             return connection;
-        } catch (IOException | RuntimeException | Malformed e) {
+        } catch (IOException | RuntimeException | Malformed | Error e) {
             plain.close();
             if (connection == null) throw e;
             // What was given up failed because of that.
@@ -75,6 +79,17 @@ final class Dialler {
             connection.end(String.valueOf(e.getMessage()));
             if (why != null) throw new IOException(why, e);
             throw e;
+        }
+    }
+
+    /** Finds the option by its name, since a container such as OSGi may hide the package {@code jdk.net}. */
+    @SuppressWarnings("unchecked")
+    private static void keepAlive(Socket socket) throws IOException {
+        socket.setKeepAlive(true);
+        for (SocketOption<?> option : socket.supportedOptions()) {
+            if (option.name().equals("TCP_KEEPIDLE")) {
+                socket.setOption((SocketOption<Integer>) option, KEEPALIVE_SECONDS);
+            }
         }
     }
 

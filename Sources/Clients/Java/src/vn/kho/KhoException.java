@@ -8,10 +8,8 @@ package vn.kho;
 public class KhoException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
-    private final NodeError error;
+    final NodeError error;
     private String field = "";
-    /** The name that was not found in a description; null for any other failure. */
-    String unknownField;
 
     private KhoException(NodeError error, String message, Throwable cause) {
         super(message, cause);
@@ -81,7 +79,7 @@ public class KhoException extends RuntimeException {
         }
     }
 
-    /** The thread was interrupted while it waited. Its flag is set again. */
+    /** The thread was interrupted. Its flag stays set, also if a write ends with {@link OutcomeUnknown} instead. */
     public static final class Interrupted extends KhoException {
         private static final long serialVersionUID = 1;
 
@@ -183,9 +181,7 @@ public class KhoException extends RuntimeException {
     }
 
     static Invalid noField(String dataset, String field) {
-        Invalid refusal = invalid("dataset " + dataset + " has no field " + field + ", or the caller does not see it");
-        refusal.unknownField = Bytes.normal(field);
-        return refusal;
+        return invalid("dataset " + dataset + " has no field " + field + ", or the caller does not see it");
     }
 
     static Denied paused(String until) {

@@ -15,6 +15,7 @@ final class NodeChoice {
     /** For how long a failure or a move is remembered. */
     private static final long MEMORY_NANOS = 60_000_000_000L;
     private static final long RETURN_NANOS = 300_000_000_000L;
+    private static final long STAY_NANOS = 500_000_000L;
 
     private final List<String> given;
     /** Those that were given, then those that nodes have named. */
@@ -46,8 +47,13 @@ final class NodeChoice {
         }
     }
 
-    synchronized boolean hasAlternatives() {
-        return all.size() > 1;
+    /**
+     * Whether to leave a node that cannot answer. If all others have failed too, as without a quorum, a new connection
+     * is kept for a while: otherwise each waiting call would cost a handshake.
+     */
+    synchronized boolean mayLeave(String current, long openedAt, long now) {
+        boolean hasStayed = now - openedAt >= STAY_NANOS;
+        return all.stream().anyMatch(node -> !node.equals(current) && (hasStayed || !hasFailed(node, now)));
     }
 
     /** Those that have failed lately come last. */
@@ -68,7 +74,7 @@ final class NodeChoice {
 
     /** When an answer, and then a PONG, is overdue. It doubles with each move: the client's own link may be slow. */
     synchronized long overdueNanos(long now) {
-        if (!hasAlternatives()) return Long.MAX_VALUE;
+        if (all.size() == 1) return Long.MAX_VALUE;
         return FIRST_OVERDUE_NANOS << (now - movedAt < MEMORY_NANOS ? Math.min(moves, 8) : 0);
     }
 

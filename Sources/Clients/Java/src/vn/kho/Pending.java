@@ -46,9 +46,4 @@ final class Pending {
         lastTaken = System.nanoTime();
         return frames.remove();
     }
-
-    /** What has come already; null if nothing. */
-    synchronized Frame poll() {
-        return frames.poll();
-    }
 }

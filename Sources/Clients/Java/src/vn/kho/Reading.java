@@ -1,5 +1,7 @@
 package vn.kho;
 
+import java.util.List;
+
 /**
  * One call's reads of a dataset. An answer is never read by names that have moved, and a refusal is never reported by a
  * description that is out of date.
@@ -11,19 +13,22 @@ final class Reading {
     /** The policy index of a reply after which the dataset is always described again. */
     static final long UNKNOWN_POLICY = -1;
 
-    /** Asks for something of a dataset that looks so. */
+    /** Asks for something of a dataset that looks so. {@code fields}: the wanted ones' numbers; null for all. */
     interface Asking<A> {
-        Reply<A> ask(Dataset seen) throws Malformed;
+        Reply<A> ask(Dataset seen, int[] fields) throws Malformed;
     }
 
     private final Caller caller;
     private final String code;
+    /** The wanted fields; null for all. */
+    private final List<String> names;
     private final Attempt attempt;
     private Core.Known known;
 
-    Reading(Caller caller, String code, Attempt attempt) {
+    Reading(Caller caller, String code, List<String> names, Attempt attempt) {
         this.caller = caller;
         this.code = code;
+        this.names = names;
         this.attempt = attempt;
         known = caller.core.known(caller.token, caller.context, code, attempt);
     }
@@ -33,12 +38,14 @@ final class Reading {
         while (true) {
             Reply<A> reply;
             try {
-                reply = asking.ask(known.dataset());
+                int[] fields = known.withPaused().numbers(names);
+                reply = asking.ask(known.dataset(), fields);
+                known.refusePaused(fields);
             } catch (Malformed e) {
                 throw KhoException.broken(e.getMessage());
             } catch (KhoException.Denied | KhoException.Invalid e) {
                 if (hasChanged()) continue;
-                throw known.explained(e);
+                throw e;
             }
             // A pause begins and ends without another policy index.
             if ((reply.policy == known.policy() && !known.hasPause()) || !hasChanged()) return reply.value;

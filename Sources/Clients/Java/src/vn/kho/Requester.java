@@ -1,7 +1,15 @@
 package vn.kho;
 
-/** Sends requests to whichever node is connected, and again where that is safe. */
+/** Sends requests to whichever node is connected, and again where that is safe. All go through {@link #retry}. */
 final class Requester {
+    /** What one attempt is sent by: a connection, and the caller's handle on it. */
+    record Route(Connection connection, Answers.Bound bound) {}
+
+    /** One attempt. It throws a node's ERROR as a {@link KhoException}. */
+    interface Step<A> {
+        A take(Route route) throws Stopped, Malformed;
+    }
+
     private final Connector connector;
 
     Requester(Connector connector) {
@@ -15,136 +23,92 @@ final class Requester {
 
     /** {@code feature}: the one that the body needs, or 0. It is not sent to a node without it. */
     Input call(Opcode opcode, Opcode answer, String token, Attempt attempt, long feature, Requests.Body body) {
-        boolean wasBoundAgain = false;
-        while (true) {
-            Connection connection = connection(attempt);
-            connection.welcome().require(feature);
-            Answers.Bound bound = bound(connection, token, attempt);
-            if (bound == null) continue;
-            try {
-                Frame frame = connection.call(opcode, body.of(bound.handle()), attempt.deadline());
-                if (frame.opcode == answer.number) return new Input(frame.body);
-                if (frame.opcode != Opcode.ERROR.number) throw Malformed.body("an answer of the kind " + frame.opcode);
-                NodeError error = connection.welcome().refusal(new Input(frame.body));
-                // The token may stand for another system by now: the next call asks.
-                if (error.number == ErrorNumbers.UNAUTHENTICATED) connection.unbind(token, bound);
-                if (error.number == ErrorNumbers.UNKNOWN_HANDLE) {
-                    // The handle has ended, with its token or before. BIND tells which.
-                    connection.unbind(token, bound);
-                    if (!wasBoundAgain) {
-                        wasBoundAgain = true;
-                        continue;
-                    }
-                }
-                recover(error, isWrite(opcode), connection, attempt);
-            } catch (Stopped e) {
-                recover(e, isWrite(opcode), connection, attempt);
-            } catch (Malformed e) {
-                if (isWrite(opcode)) attempt.becomesUncertain();
-                throw attempt.verdict(KhoException.broken(e.getMessage()));
-            }
-        }
-    }
-
-    private static boolean isWrite(Opcode opcode) {
-        return opcode.number >= Opcode.PUT.number && opcode.number <= Opcode.BATCH.number;
-    }
-
-    /** A connection, however many rounds through the nodes it takes until the deadline. */
-    Connection connection(Attempt attempt) {
-        while (true) {
-            try {
-                return connector.connection(attempt.deadline());
-            } catch (Stopped e) {
-                if (e.why == Stopped.Why.CLOSED && !attempt.isUncertain()) throw new IllegalStateException(e.getMessage());
-                if (e.why == Stopped.Why.INTERRUPTED) throw attempt.verdict(KhoException.interrupted());
-                KhoException failure = KhoException.unavailable(e.getMessage());
-                if (e.why != Stopped.Why.LOST) throw attempt.verdict(failure);
-                attempt.pauseOrThrow(failure, 0);
-            } catch (KhoException e) {
-                throw attempt.verdict(e);
-            }
-        }
-    }
-
-    /** The next request goes to another node. */
-    void leave(Connection connection) {
-        connector.leave(connection);
+        return retry(token, attempt, answer == Opcode.WRITTEN, null, route -> {
+            route.connection.welcome().require(feature);
+            return route.connection.call(opcode, body.of(route.bound.handle()), answer, attempt.deadline());
+        });
     }
 
     /** Who asks, on whichever connection: {@code role/agency/system}. */
     String principal(String token, Attempt attempt) {
-        while (true) {
-            Answers.Bound bound = bound(connection(attempt), token, attempt);
-            if (bound != null) return bound.principal();
-        }
+        return retry(token, attempt, false, null, route -> route.bound.principal());
     }
 
-    /** Who asks, on this connection. Null if it has to be asked for again, perhaps on another one. */
-    Answers.Bound bound(Connection connection, String token, Attempt attempt) {
-        Answers.Bound known = connection.bound(token);
-        if (known != null) return known;
-        if (!connection.hasRoomForHandle()) {
-            connector.leave(connection);
-            return null;
-        }
-        try {
-            Frame frame = connection.call(Opcode.BIND, Requests.bind(Bytes.utf8(token)), attempt.deadline());
-            if (frame.opcode == Opcode.BOUND.number) {
-                Answers.Bound bound = Answers.Bound.read(new Input(frame.body));
-                connection.bind(token, bound);
-                return bound;
+    /**
+     * Connects, binds the token and takes the step, until that succeeds or the call must end.
+     *
+     * @param resume the route of the first attempt, or null; each later attempt has a new {@code Route}
+     */
+    <A> A retry(String token, Attempt attempt, boolean isWrite, Route resume, Step<A> step) {
+        for (Route route = resume; ; route = null) {
+            if (Thread.currentThread().isInterrupted()) throw attempt.verdict(KhoException.interrupted());
+            Connection connection = null;
+            try {
+                connection = route == null ? connector.connection(attempt.deadline()) : route.connection;
+                if (route == null) route = new Route(connection, connection.bind(token, attempt.deadline()));
+                return step.take(route);
+            } catch (Stopped e) {
+                if (isWrite && route != null && e.wasSent) attempt.becomesUncertain();
+                recover(e, connection, attempt);
+            } catch (Malformed e) {
+                if (isWrite && route != null) attempt.becomesUncertain();
+                throw attempt.verdict(KhoException.broken(e.getMessage()));
+            } catch (KhoException e) {
+                if (connection == null) throw attempt.verdict(e);
+                if (route != null) {
+                    // The handle has ended, or the token may stand for another system by now. BIND tells which.
+                    if (e instanceof KhoException.Unauthenticated) connection.unbind(token, route.bound);
+                    if (isWrite && isFinal(e.error)) attempt.becomesCertain();
+                    if (isWrite && e.error.retry == NodeError.Retry.SAME_SEQUENCE) attempt.becomesUncertain();
+                }
+                recover(e, connection, attempt);
+            } catch (OutOfMemoryError e) {
+                if (connection != null) connection.isBroken = true;
+                throw e;
             }
-            if (frame.opcode != Opcode.ERROR.number) throw Malformed.body("an answer of the kind " + frame.opcode);
-            recover(new NodeError(new Input(frame.body)), false, connection, attempt);
-        } catch (Stopped e) {
-            recover(e, false, connection, attempt);
-        } catch (Malformed e) {
-            throw attempt.verdict(KhoException.broken(e.getMessage()));
         }
-        return null;
     }
 
-    /** After a request without an answer: returns when it may be sent again, otherwise throws how the call ends. */
-    void recover(Stopped stopped, boolean isWrite, Connection connection, Attempt attempt) {
-        if (isWrite && stopped.wasSent) attempt.becomesUncertain();
+    /**
+     * After a request without an answer: returns when it may be sent again, otherwise throws how the call ends.
+     *
+     * @param connection null if none could be made
+     */
+    private void recover(Stopped stopped, Connection connection, Attempt attempt) {
+        String reason = stopped.getMessage();
+        if (stopped.why == Stopped.Why.IDLE) return;
         if (stopped.why == Stopped.Why.INTERRUPTED) throw attempt.verdict(KhoException.interrupted());
-        KhoException failure = KhoException.unavailable(connection.address + ": " + stopped.getMessage());
-        if (stopped.why == Stopped.Why.TIMED_OUT) throw attempt.verdict(failure);
-        connector.leave(connection);
+        if (stopped.why == Stopped.Why.CLOSED && !attempt.isUncertain()) throw new IllegalStateException(reason);
+        var failure = KhoException.unavailable(connection == null ? reason : connection.address + ": " + reason);
+        if (stopped.why != Stopped.Why.LOST) throw attempt.verdict(failure);
+        if (connection != null) connection.retire(reason);
         attempt.pauseOrThrow(failure, 0);
     }
 
     /** The same after an ERROR. */
-    void recover(NodeError error, boolean isWrite, Connection connection, Attempt attempt) {
-        KhoException failure = KhoException.of(error);
+    private void recover(KhoException failure, Connection connection, Attempt attempt) {
+        NodeError error = failure.error;
         if (error.number == ErrorNumbers.UNAUTHENTICATED) {
             // The successor of a revoked certificate may be on the disk. A refused token is no reason to leave.
             if (error.detail.contains(" was revoked") && connector.files.reload() != connection.identity) {
-                connector.leave(connection);
+                connection.retire("the client's certificate was revoked");
                 return;
             }
             if (!error.detail.isEmpty()) failure = KhoException.of(error, error + connector.files.fault());
         }
-        switch (error.retry) {
-            case NEVER -> {
-                if (isFinal(error)) attempt.becomesCertain();
-                throw attempt.verdict(failure);
-            }
-            case LATER -> {
-                // A throttling node is left in peace, and kept, as is one that says what any other would.
-                boolean isOfNode = error.errorClass != 8 && error.number != ErrorNumbers.LOW_SPACE;
-                if (isOfNode && connector.hasAlternatives()) connector.leave(connection);
-            }
-            case ELSEWHERE -> connector.leave(connection);
-            case SAME_SEQUENCE -> {
-                if (isWrite) attempt.becomesUncertain();
-            }
+        if (error.retry == NodeError.Retry.NEVER && error.number != ErrorNumbers.UNKNOWN_HANDLE) {
+            throw attempt.verdict(failure);
+        }
+        // A throttling node is kept, as is one that says what any other would.
+        boolean isOfNode =
+                error.retry == NodeError.Retry.LATER && error.errorClass != 8 && error.number != ErrorNumbers.LOW_SPACE;
+        if (error.retry == NodeError.Retry.ELSEWHERE || isOfNode && connector.mayLeave(connection)) {
+            connection.retire("the node answered KHO-" + error.number);
         }
         attempt.pauseOrThrow(failure, error.retryAfterMillis);
     }
 
-    /** These are the outcome of the write itself, whichever attempt they answer: it did nothing, and no attempt will. */
+    /** These are the write's own outcome, whichever attempt they answer: it did nothing, and no attempt will. */
     private static boolean isFinal(NodeError error) {
         return switch (error.number) {
             case ErrorNumbers.CONFLICT, ErrorNumbers.NOT_FOUND, ErrorNumbers.SCHEMA_VIOLATION,

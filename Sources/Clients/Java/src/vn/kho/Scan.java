@@ -26,7 +26,8 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
     private Dataset seen;
     private int[] fields;
 
-    private Connection connection;
+    /** What {@link #stream} was sent by; null without one. */
+    private Requester.Route route;
     /** The stream under way; null: the scan goes on behind {@link #token}, or is complete. */
     private Pending stream;
     private byte[] token = Bytes.NONE;
@@ -43,7 +44,7 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
         this.query = query;
         selection = query.selection();
         attempt = caller.attempt();
-        reading = new Reading(caller, dataset, attempt);
+        reading = new Reading(caller, dataset, query.fields, attempt);
         advance();
     }
 
@@ -84,19 +85,20 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
     }
 
     private void leaveStream() {
-        if (stream != null) connection.abandon(stream);
+        if (stream != null) route.connection().abandon(stream);
+        route = null;
         stream = null;
     }
 
     /** Takes the next batch, once it is known that its description holds. */
     private void advance() {
         try {
-            take(reading.ask(looks -> {
+            take(reading.ask((looks, numbers) -> {
                 if (seen == null || !looks.isAlike(seen)) {
                     selectRest();
-                    fields = looks.numbers(query.fields);
                     seen = looks;
                 }
+                fields = numbers;
                 Answers.Batch batch = fetch();
                 return new Reading.Reply<>(batch, batch.info().policyIndex());
             }));
@@ -120,42 +122,29 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
     }
 
     /** The next batch, from wherever it can be had. */
-    private Answers.Batch fetch() throws Malformed {
-        while (true) {
-            if (stream == null && !open()) continue;
-            try {
-                Frame frame = connection.next(stream, attempt.deadline());
-                if (frame.opcode == Opcode.SCAN_BATCH.number) return Answers.Batch.read(new Input(frame.body));
-                stream = null;
-                if (frame.opcode != Opcode.ERROR.number) throw Malformed.body("an answer of the kind " + frame.opcode);
-                NodeError error = connection.welcome().refusal(new Input(frame.body));
-                if (error.number == ErrorNumbers.INVALID_TOKEN && token.length > 0) selectRest();
-                else caller.core.requester.recover(error, false, connection, attempt);
-            } catch (Stopped e) {
-                stream = null;
-                if (e.why != Stopped.Why.IDLE) caller.core.requester.recover(e, false, connection, attempt);
-            }
+    private Answers.Batch fetch() {
+        try {
+            return caller.core.requester.retry(caller.token, attempt, false, route, this::receive);
+        } catch (KhoException.Invalid e) {
+            if (e.number() != ErrorNumbers.INVALID_TOKEN || token.length == 0) throw e;
+            selectRest();
+            return fetch();
         }
     }
 
-    /** Begins behind the last batch; false if that has to be tried again. */
-    private boolean open() {
-        Requester requester = caller.core.requester;
-        connection = requester.connection(attempt);
-        if (!query.order.isEmpty()) connection.welcome().require(Requests.FEATURE_ORDER_AND_GROUPS);
-        if (query.order.matches("(?is) *vi *\\(.*")) connection.welcome().require(Requests.FEATURE_ALPHABET);
-        Answers.Bound bound = requester.bound(connection, caller.token, attempt);
-        if (bound == null) return false;
-        long left = query.limit == 0 ? 0 : query.limit - received;
-        Requests.Body body =
-                Requests.scan(caller.context, seen.number(), fields, selection, left, 0, CREDIT, token, query.order);
-        try {
-            stream = connection.send(Opcode.SCAN, body.of(bound.handle()), CREDIT, attempt.deadline());
-            return true;
-        } catch (Stopped e) {
-            requester.recover(e, false, connection, attempt);
-            return false;
+    /** Waits for a batch. On a new route it first sends a SCAN that continues after the last one. */
+    private Answers.Batch receive(Requester.Route by) throws Stopped, Malformed {
+        Connection connection = by.connection();
+        if (by != route) {
+            if (!query.order.isEmpty()) connection.welcome().require(Requests.FEATURE_ORDER_AND_GROUPS);
+            if (query.order.matches("(?is) *vi *\\(.*")) connection.welcome().require(Requests.FEATURE_ALPHABET);
+            long left = query.limit == 0 ? 0 : query.limit - received;
+            Requests.Body body = Requests.scan(
+                    caller.context, seen.number(), fields, selection, left, 0, CREDIT, token, query.order);
+            stream = connection.send(Opcode.SCAN, body.of(by.bound().handle()), CREDIT, attempt.deadline());
+            route = by;
         }
+        return Answers.Batch.read(connection.next(stream, Opcode.SCAN_BATCH, attempt.deadline()));
     }
 
     private void take(Answers.Batch batch) throws Malformed {
@@ -173,10 +162,10 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
         attempt.renew();
         boolean hasAll = query.limit > 0 && received >= query.limit;
         switch (batch.progress()) {
-            case MORE -> connection.grant(stream);
+            case MORE -> route.connection().grant(stream);
             case COMPLETE -> isComplete = true;
             case PAUSED -> isComplete = hasAll;
         }
-        if (batch.progress() != Answers.Progress.MORE) stream = null;
+        if (batch.progress() != Answers.Progress.MORE) leaveStream();
     }
 }

@@ -29,11 +29,10 @@ final class Watching {
     }
 
     Changes answer(String code) {
-        return new Reading(caller, code, attempt).ask(this::ask);
+        return new Reading(caller, code, watch.fields, attempt).ask(this::ask);
     }
 
-    private Reading.Reply<Changes> ask(Dataset seen) throws Malformed {
-        int[] numbers = seen.numbers(watch.fields);
+    private Reading.Reply<Changes> ask(Dataset seen, int[] numbers) throws Malformed {
         Requests.Body body = handle -> Requests.watch(caller.context, seen.number(), numbers, watch.prefix,
                 watch.isFromNow, millisLeft(), watch.rows, position).of(handle);
         Answers.Changed answer = Answers.Changed.read(

@@ -7,8 +7,8 @@ import java.util.TreeSet;
  * writes; and lets no more be under way than the cluster keeps answers for.
  */
 final class WriteSession {
-    /** A write's place, never used for another write. */
-    record Ticket(long session, long sequence) {}
+    /** A write's place, never used for another write. The number is boxed so that {@link #end} needs no memory. */
+    record Ticket(long session, Long sequence) {}
 
     private final Requester requester;
     private long session;
@@ -55,8 +55,9 @@ final class WriteSession {
     }
 
     private Ticket ticket() {
-        underWay.add(next);
-        return new Ticket(session, next++);
+        Ticket ticket = new Ticket(session, next++);
+        underWay.add(ticket.sequence);
+        return ticket;
     }
 
     /** Null: it failed. Whoever waits tries for itself, since its deadline may be later. */

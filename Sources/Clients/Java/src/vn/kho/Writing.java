@@ -74,7 +74,7 @@ final class Writing {
     /** Writes by the descriptions that are at hand, under a new number. */
     private long send() {
         List<Requests.Operation> operations = new ArrayList<>(writes.size());
-        for (Write write : writes) operations.add(write.operation(seen.get(write.dataset).toWrite()));
+        for (Write write : writes) operations.add(write.operation(seen.get(write.dataset).withPaused()));
         long describedAt = Long.MAX_VALUE;
         for (Core.Known known : seen.values()) describedAt = Math.min(describedAt, known.policy());
         Opcode opcode = writes.size() > 1 ? Opcode.BATCH : writes.get(0).opcode();

@@ -1,6 +1,7 @@
 package vn.kho;
 
 import java.io.IOException;
+import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,6 +14,9 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.logging.Logger;
 
 /** What the client does when nodes break, lie or say nothing. Prints what fails, and ends with status 1 then. */
 public final class ClientTest {
@@ -22,8 +26,12 @@ public final class ClientTest {
 
     private final Certificates certificates = new Certificates();
     private final List<AutoCloseable> opened = new ArrayList<>();
+    private final Logger logger = Logger.getLogger("vn.kho");
+    private final ConcurrentLinkedQueue<String> logged = new ConcurrentLinkedQueue<>();
 
-    private ClientTest() throws IOException, InterruptedException {}
+    private ClientTest() throws IOException, InterruptedException {
+        logger.setFilter(line -> !logged.add(line.getMessage()));
+    }
 
     public static void main(String[] names) throws Exception {
         ClientTest test = new ClientTest();
@@ -116,6 +124,7 @@ public final class ClientTest {
         node.pausedField = "phone";
         Kho kho = client(node);
         check(fails(KhoException.Denied.class, () -> kho.get("d", "k", "phone")).number() == 2005, "a read");
+        check(node.count("GET") == 1, "the node is asked, so that it can log a refusal");
         fails(KhoException.Invalid.class, () -> kho.get("d", "k", "other"));
         check(kho.put("d", "k", Map.of("phone", "1")) == 99, "a write is left to the node");
     }
@@ -185,12 +194,12 @@ public final class ClientTest {
                 Map.entry("no such file", () -> Files.delete(ca)));
         for (var mistake : mistakes) {
             mistake.getValue().run();
-            connection(kho).retire();
+            connection(kho).retire("test");
             check(connection(kho).identity == good, mistake.getKey());
             check(kho.core.connector.files.fault().contains(mistake.getKey()), kho.core.connector.files.fault());
         }
         certificates.install("renewed", "renewed", "ca");
-        connection(kho).retire();
+        connection(kho).retire("test");
         check(connection(kho).identity != good && kho.core.connector.files.fault().isEmpty(), "the new files are used");
     }
 
@@ -951,6 +960,148 @@ public final class ClientTest {
         fails(KhoException.Invalid.class, () -> kho.changes("d", new byte[70_000], LONG));
         fails(KhoException.Invalid.class, () -> Watch.all().rows(4_097));
         check(node.count("WATCH") == 0, "" + node.received);
+    }
+
+    // Retries, interrupts and threads.
+
+    @Case
+    void everyKindOfRequestOutlastsEveryKindOfFailure() throws Exception {
+        ScriptedNode node = node("node");
+        Kho kho = client(node);
+        for (int error : List.of(0, 2002, 5001, 5003)) {
+            AtomicInteger[] asked = new AtomicInteger[256];
+            Arrays.setAll(asked, opcode -> new AtomicInteger());
+            node.script = (peer, frame) -> {
+                if (frame.stream == 0 || frame.opcode == Opcode.BIND.number && error == 2002) return false;
+                if (asked[frame.opcode].incrementAndGet() == 1) {
+                    if (error == 0) peer.socket.close();
+                    else if (error == 2002) peer.fail(frame.stream, error, 2, NodeError.Retry.NEVER);
+                    else if (error == 5001) peer.fail(frame.stream, error, 9, NodeError.Retry.LATER);
+                    else peer.fail(frame.stream, error, 9, NodeError.Retry.ELSEWHERE);
+                } else if (frame.opcode == Opcode.SCAN.number) {
+                    peer.send(Opcode.SCAN_BATCH, frame.stream, oneRow(peer, "k", true));
+                } else if (frame.opcode == Opcode.COUNT.number) {
+                    peer.send(Opcode.COUNTED, frame.stream, peer.info().u64(5).string16(""));
+                } else {
+                    return frame.opcode == Opcode.WATCH.number && tell(peer, frame.stream);
+                }
+                return true;
+            };
+            Caller caller = kho.as("token" + error);
+            caller.get("d", "k");
+            caller.scan("d", Query.all()).next();
+            caller.count("d", Query.all());
+            caller.changes("d", null, LONG);
+            caller.put("d", "k", FIELDS);
+        }
+        for (String opcode : List.of("DESCRIBE", "GET", "SCAN", "COUNT", "WATCH", "OPEN_SESSION", "PUT")) {
+            check(node.count(opcode) == 8, opcode + " in " + node.received);
+        }
+    }
+
+    @Case
+    void aRunningScanBindsItsTokenAgain() throws Exception {
+        ScriptedNode node = node("node");
+        node.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.SCAN.number) return false;
+            boolean isFirst = node.count("BIND") == 1;
+            Output batch = isFirst ? peer.info().u32(0).u8(0).string16("t") : oneRow(peer, "k", true);
+            peer.send(Opcode.SCAN_BATCH, frame.stream, batch);
+            if (isFirst) peer.fail(frame.stream, ErrorNumbers.UNKNOWN_HANDLE, 2, NodeError.Retry.NEVER);
+            return true;
+        };
+        client(node).as("abc").scan("d", Query.all()).next();
+        check(node.count("BIND") == 2 && node.count("SCAN") == 2, node.received.toString());
+    }
+
+    private static Object member(Object owner, String name) throws ReflectiveOperationException {
+        var field = owner.getClass().getDeclaredField(name);
+        field.setAccessible(true);
+        return field.get(owner);
+    }
+
+    @Case
+    void anInterruptThatMeetsTheAnswerIsKept() throws Exception {
+        ScriptedNode node = node("node");
+        node.script = (peer, frame) -> frame.opcode == Opcode.GET.number;
+        Kho kho = client(node);
+        FutureTask<Boolean> flag = new FutureTask<>(() -> {
+            fails(KhoException.Interrupted.class, () -> kho.get("d", "k"));
+            return Thread.interrupted();
+        });
+        Thread thread = new Thread(flag);
+        thread.start();
+        until("it waits", () -> node.count("GET") == 1 && thread.getState() == Thread.State.TIMED_WAITING);
+        Pending request = ((Pending[]) member(connection(kho), "pending"))[1];
+        byte[] answer = Frame.bytes(Opcode.RECORD, 1, node.peers.get(0).info().bool(false).toArray());
+        synchronized (request) {
+            thread.interrupt();
+            until("it wakes", () -> thread.getState() == Thread.State.BLOCKED);
+            request.push(Frame.read(new java.io.ByteArrayInputStream(answer), Limits.FRAME_BYTES));
+        }
+        check(flag.get(), "the flag is set");
+    }
+
+    @Case
+    void anInterruptedThreadSendsNothing() throws Exception {
+        ScriptedNode node = node("node");
+        Kho kho = client(node);
+        kho.put("d", "k", FIELDS);
+        for (Test call : List.<Test>of(kho::principal, () -> kho.put("d", "k", FIELDS))) {
+            Thread.currentThread().interrupt();
+            try {
+                fails(KhoException.Interrupted.class, call);
+            } finally {
+                check(Thread.interrupted(), "the flag is set");
+            }
+        }
+        kho.get("d", "k");
+        check(node.count("PUT") == 1, node.received.toString());
+    }
+
+    @Case
+    void aThreadThatDiesEndsItsConnection() throws Exception {
+        ScriptedNode node = node("node");
+        Kho kho = client(Duration.ofSeconds(20), Duration.ofSeconds(60), node);
+        Connection first = connection(kho);
+        Thread.setDefaultUncaughtExceptionHandler((thread, error) -> { });
+        opened.add(() -> Thread.setDefaultUncaughtExceptionHandler(null));
+        // The reader dies of an answer on a stream that is open without a request.
+        int stream = ((ConnectionState) member(first, "state")).open();
+        node.peers.get(0).send(Opcode.RECORD, stream, new Output(1));
+        until("the connection ends with its reader", first::isOver);
+        Connection second = connection(kho);
+        ((Thread) member(kho.core.connector, "watch")).interrupt();
+        until("the connection ends with the watch", second::isOver);
+        check(kho.get("d", "k").isEmpty(), "the next call connects again");
+    }
+
+    @Case
+    void aConnectionHasKeepalive() throws Exception {
+        Socket socket = (Socket) member(connection(client(node("node"))), "plain");
+        check(socket.getKeepAlive() && socket.getOption(jdk.net.ExtendedSocketOptions.TCP_KEEPIDLE) == 60, "keepalive");
+    }
+
+    @Case
+    void aNewConnectionIsKeptForAWhileIfAllNodesFail() {
+        NodeChoice choice = new NodeChoice(List.of("a:1", "b:1"));
+        check(choice.mayLeave("a:1", 0, 0), "the other node is untried");
+        choice.failed("a:1", 0);
+        check(!choice.mayLeave("b:1", 0, 0) && choice.mayLeave("b:1", 0, 1_000_000_000L), "both have failed");
+    }
+
+    @Case
+    void aChangeOfNodeIsLogged() throws Exception {
+        ScriptedNode first = node("node");
+        ScriptedNode second = node("node");
+        first.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.GET.number) return false;
+            peer.fail(frame.stream, 5001, 9, NodeError.Retry.LATER);
+            return true;
+        };
+        client(first, second).as("secret").get("d", "k");
+        String change = "changed from node " + first.address() + " to " + second.address();
+        until("it is logged", () -> logged.contains(change + ": the node answered KHO-5001"));
     }
 
     @Case
