@@ -8,7 +8,7 @@
 
 One file that needs Python 3.11 and its standard library. Calls block; any number of threads share one client, whose
 requests travel over one connection. A read is repeated at another node when its own fails. A write is repeated under
-the same number, so that the cluster applies it once.
+the same number, so that the cluster applies it once. The logger `kho` reports each change of node at the level INFO.
 """
 
 from __future__ import annotations
@@ -23,6 +23,7 @@ import functools
 import hashlib
 import importlib
 import itertools
+import logging
 import math
 import os
 import random
@@ -40,7 +41,7 @@ import weakref
 from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Final, Literal, NoReturn, TypeVar
+from typing import Any, Final, Literal, NamedTuple, NoReturn, TypeVar
 
 __version__ = "0.7.0"
 
@@ -1364,24 +1365,62 @@ def _unscaled(value: decimal.Decimal, scale: int) -> tuple[int, int]:
 # --- A connection -----------------------------------------------------------------------------------------------------
 
 
+#: The largest body that a thread leaves to another to write. A larger one could use up that thread's deadline.
+_QUEUED_BYTES: Final = 16 << 10
+
+
+class _SingleFlight:
+    """Lets one thread do what many need. The others wake together, where a lock would pass from each to the next."""
+
+    def __init__(self) -> None:
+        self._running: dict[bytes, threading.Event] = {}
+
+    @contextlib.contextmanager
+    def lead(self, until: float, key: bytes = b"") -> Iterator[bool]:
+        """True for the first thread with this key. The others get False when it is done, or at `until`."""
+        own = threading.Event()
+        try:
+            first = self._running.setdefault(key, own)
+            if first is not own:
+                first.wait(max(0, until - time.monotonic()))
+            yield first is own
+        finally:
+            if self._running.get(key) is own:
+                del self._running[key]
+                own.set()
+
+
 class _Request:
     """A request under way. Guarded by its connection's lock."""
 
-    __slots__ = ("answers", "stream", "turn", "waits", "wanted")
+    __slots__ = ("answers", "is_sent", "stream", "turn", "waits", "wanted")
 
-    def __init__(self, stream: int) -> None:
-        self.stream = stream
+    def __init__(self) -> None:
+        #: 0 until it is queued.
+        self.stream = 0
         #: Frames of the answer that nobody has taken: opcode and body, which of a scan is a `_Batch`.
         self.answers: deque[tuple[int, Any]] = deque()
         #: Wakes the thread that waits while another one reads.
         self.turn: threading.Condition | None = None
         self.waits = False
         self.wanted = True
+        #: A writer has taken its frame, so the node may have received it.
+        self.is_sent = False
+
+    def wake(self) -> bool:
+        """Wakes its thread. False if that does not wait."""
+        if self.waits and self.turn is not None:
+            self.turn.notify()
+        return self.waits
 
 
 class _Connection:
     """A greeted connection that threads share. There is no thread of its own: of those that wait for an answer, one
-    reads for all, and hands that over when it has its own."""
+    reads for all, and hands that over when it has its own.
+
+    One thread also writes the queued frames of all. TLS and the socket release the GIL, so hundreds of threads that
+    took turns would spend their time on switching. A frame is queued under the lock that guards the streams, so CANCEL
+    and SCAN_CREDIT precede the next request with their stream's number."""
 
     def __init__(self, address: str, identity: _Identity, settings: _Settings, until: float) -> None:
         host, port = _address(address)
@@ -1391,16 +1430,21 @@ class _Connection:
         self.authorities = identity.authorities()
         self._silence = settings.silence
         self._lock = threading.Lock()
-        #: Held while a frame is written, so that frames do not mix.
+        #: Held while frames are written, so that they do not mix. Its holder calls `_flush` after releasing it.
         self._writing = threading.Lock()
+        #: Guards TLS between the reader and the writer.
+        self._tls_lock = threading.Lock()
+        #: Frames to write: opcode, stream, body, and the request that the frame begins.
+        self._queue: list[tuple[int, int, bytes, _Request | None]] = []
         self._state = _State()
         self._splitter = _Splitter()
         self._requests: dict[int, _Request] = {}
         self._is_read = False
-        self._leaving = False
+        #: Why the client has left it; empty if it has not.
+        self._leaving = ""
         #: Why it takes no more requests, once it does not.
         self._end: _Lost | None = None
-        self._heard = time.monotonic()
+        self.opened = self._heard = time.monotonic()
         #: When a PING was sent since then, or its PONG was last found overdue.
         self._pinged: float | None = None
         #: Whether its PONG is overdue, and whether the node has sent GOAWAY.
@@ -1409,13 +1453,15 @@ class _Connection:
         self.cluster: Callable[[], _Cluster | None] = lambda: None
         #: By a token's digest: handle and principal.
         self.bound: dict[bytes, tuple[bytes, str]] = {}
+        self._binding = _SingleFlight()
         self._in, self._out = ssl.MemoryBIO(), ssl.MemoryBIO()
         self._tls = identity.context.wrap_bio(self._in, self._out, server_hostname=host)
         self._socket = socket.create_connection((host, port), timeout=max(0.001, until - time.monotonic()))
         try:
             self._prepare_socket()
             self._shake_hands(until)
-            self._send(_HELLO, 0, _hello(settings.program, settings.program_version, features=_FEATURES), until)
+            self._tls.write(_frame(_HELLO, 0, _hello(settings.program, settings.program_version, features=_FEATURES)))
+            self._push(self._out.read(), until)
             while self._state.phase == "greeting":
                 if time.monotonic() >= until:
                     raise _Lost("the node accepted the connection but did not answer in time", False)
@@ -1477,10 +1523,14 @@ class _Connection:
     def usable(self) -> bool:
         """It takes requests, as far as is known. Looks whether the node has said otherwise while nobody was
         listening."""
-        with self._lock:
-            if not self._requests and not self._is_read and self._end is None and time.monotonic() - self._heard > 0.5:
-                self._read_locked(0)
-            return self._end is None and self._state.phase == "open" and not self._leaving
+        if not self._requests and time.monotonic() - self._heard > 0.5:
+            self._read_available()
+        return self._state.phase == "open" and not self._leaving
+
+    @property
+    def why_left(self) -> str:
+        """Why it takes no more requests; empty while it does."""
+        return "the node sent GOAWAY" if self.was_sent_away else self._leaving or str(self._end or "")
 
     def require(self, feature: int) -> None:
         """Raises for a node without this feature: orders and groups, the alphabet, or erasures."""
@@ -1505,32 +1555,74 @@ class _Connection:
         if opcode == _WATCH and not self.welcome.features & _FEATURE_WATCH:
             node = f"node {self.welcome.node} has version {self.welcome.node_version}"
             raise KhoError(f"{node}, which cannot tell changes: upgrade the cluster, or scan", _UNSUPPORTED)
+        request = _Request()
+        try:
+            if len(body) <= _QUEUED_BYTES:
+                self._enqueue(request, opcode, body)
+            elif self._writing.acquire(timeout=max(0, until - time.monotonic())):
+                try:
+                    self._enqueue(request, opcode, body)
+                    self._write_queue(until)
+                finally:
+                    self._writing.release()
+            else:
+                raise _TimedOut(False)
+            self._flush(until)
+        except BaseException:
+            self.abandon(request)
+            raise
+        return request
+
+    def _enqueue(self, request: _Request, opcode: int, body: bytes) -> None:
+        """Gives the request a stream, and queues its frame."""
         with self._lock:
             if self._end is not None:
                 raise _Lost(str(self._end), False, self._end.error)
-            stream = None if self._leaving else self._state.open()
+            if self._leaving or self._state.phase != "open":
+                raise _Lost("the node takes no new requests on this connection", False)
+            stream = self._state.open()
             if stream is None:
-                if self._leaving or self._state.phase != "open":
-                    raise _Lost("the node takes no new requests on this connection", False)
                 raise _throttled()
             if not self._requests:
                 # Silence from before says nothing.
                 self._end_silence()
-            request = self._requests[stream] = _Request(stream)
-        self._send(opcode, stream, body, until)
-        return request
+            request.stream = stream
+            self._requests[stream] = request
+            self._queue.append((opcode, stream, body, request))
 
-    def next(self, request: _Request, until: float) -> tuple[int, Any]:
-        """The next frame of the answer, opcode and body."""
+    def next(self, request: _Request, expected: int, until: float) -> Any:
+        """The body of the answer's next frame, which must have this opcode. Any failure abandons the request."""
+        try:
+            frame = self._await_frame(request, until)
+            if frame is not None:
+                opcode, body = frame
+                if opcode == expected:
+                    return body
+                raise self.refusal(body) if opcode == _ERROR else _Violation(_BAD_BODY)
+        except BaseException:
+            self.abandon(request)
+            raise
+        # Until it is abandoned, another thread may still send it.
+        self.abandon(request)
+        raise _TimedOut(request.is_sent)
+
+    def _await_frame(self, request: _Request, until: float) -> tuple[int, Any] | None:
+        """Writes, reads or sleeps until the request has a frame; None at the deadline."""
         with self._lock:
             try:
                 while not request.answers:
                     if self._end is not None:
-                        raise _Lost(str(self._end), True, self._end.error)
+                        raise _Lost(str(self._end), request.is_sent, self._end.error)
                     left = until - time.monotonic()
                     if left <= 0:
-                        raise _TimedOut(True)
-                    if not self._is_read:
+                        return None
+                    if self._queue and not self._writing.locked():
+                        self._lock.release()
+                        try:
+                            self._flush(until)
+                        finally:
+                            self._lock.acquire()
+                    elif not self._is_read:
                         self._read_locked(until)
                     else:
                         request.turn = request.turn or threading.Condition(self._lock)
@@ -1542,40 +1634,57 @@ class _Connection:
                 request.waits = False
                 self._pass_on()
 
-    def call(self, opcode: int, body: bytes, until: float) -> tuple[int, Any]:
+    def call(self, opcode: int, body: bytes, expected: int, until: float) -> bytes:
         """Sends a request and waits for its answer."""
-        request = self.begin(opcode, body, until)
-        try:
-            return self.next(request, until)
-        except BaseException:
-            self.abandon(request)
-            raise
+        return bytes(self.next(self.begin(opcode, body, until), expected, until))
+
+    def bind(self, token: bytes, digest: bytes, until: float) -> tuple[bytes, str]:
+        """The token's handle and principal. Threads share one BIND; if that fails, each sends its own."""
+        if bound := self.bound.get(digest):
+            return bound
+        with self._binding.lead(until, digest):
+            if bound := self.bound.get(digest):
+                return bound
+            if len(self.bound) >= self.welcome.handles:
+                # Handles cannot be given back.
+                raise _Lost("the connection has no handle left", False)
+            body = _Body(self.call(_BIND, _bytes16(token), _BOUND, until))
+            bound = self.bound[digest] = body.take(4), body.text()
+            return bound
 
     def grant(self, request: _Request, until: float) -> None:
         """Lets a scan send another batch."""
         with self._lock:
-            if request.stream not in self._state.busy:
-                return
-        self._send(_SCAN_CREDIT, request.stream, b"\0\1", until)
+            if self._requests.get(request.stream) is request:
+                self._queue.append((_SCAN_CREDIT, request.stream, b"\0\1", None))
+        self._flush(until)
 
     def abandon(self, request: _Request) -> None:
-        """Nobody waits for the answer any more. The stream stays in use until the node has answered."""
+        """Nobody waits for the answer any more. A request that was sent keeps its stream until the node answers."""
         with self._lock:
             request.answers.clear()
-            if self._end is not None or self._requests.get(request.stream) is not request or not request.wanted:
-                return
-            request.wanted = False
-        try:
-            self._send(_CANCEL, request.stream, b"", time.monotonic() + 1)
-        except (_Lost, _TimedOut):
-            pass
+            if self._end is None and self._requests.get(request.stream) is request and request.wanted:
+                request.wanted = False
+                if request.is_sent:
+                    self._queue.append((_CANCEL, request.stream, b"", None))
+                else:
+                    self._queue = [frame for frame in self._queue if frame[3] is not request]
+                    self._release(request.stream)
+        self._flush(time.monotonic() + 1)
 
-    def leave(self) -> None:
+    def _release(self, stream: int) -> None:
+        """Frees a stream; the lock is held."""
+        self._state.finish(stream)
+        del self._requests[stream]
+        if not self._requests and (self._leaving or self._state.drained):
+            self._finish(_Lost("the node takes no new requests on this connection", False))
+
+    def leave(self, why: str = "the connection was left") -> None:
         """Takes no more requests, and ends when those under way are answered."""
         with self._lock:
-            self._leaving = True
+            self._leaving = self._leaving or why
             if not self._requests:
-                self._finish(_Lost("the connection was left", False))
+                self._finish(_Lost(why, False))
 
     def close(self, why: str = "the client was closed") -> None:
         with self._lock:
@@ -1583,33 +1692,39 @@ class _Connection:
 
     # Writing
 
-    def _send(self, opcode: int, stream: int, body: bytes, until: float) -> None:
-        frame = _frame(opcode, stream, body)
-        if not self._writing.acquire(timeout=max(0, until - time.monotonic())):
-            # The frame was not written, so the stream must be given back.
-            with self._lock:
-                if opcode not in (_CANCEL, _SCAN_CREDIT, _PING) and self._requests.pop(stream, None) is not None:
-                    self._state.finish(stream)
-            raise _TimedOut(False)
+    def _flush(self, until: float) -> None:
+        """Writes the queued frames, unless another thread is writing and will find them."""
+        while self._queue and self._writing.acquire(blocking=False):
+            try:
+                self._write_queue(until)
+            finally:
+                self._writing.release()
+            if self._queue:
+                # The owner of a new frame takes over, or a busy connection would never let this thread go.
+                with self._lock:
+                    if any(request is not None and request.wake() for *_, request in self._queue):
+                        return
+
+    def _write_queue(self, until: float) -> None:
+        """`_writing` is held. A failure ends the connection, which tells each request."""
         try:
             with self._lock:
-                if self._end is not None:
-                    raise _Lost(str(self._end), False, self._end.error)
-                self._tls.write(frame)
+                frames, self._queue = self._queue, []
+                if self._end is not None or not frames:
+                    return
+                for *_, request in frames:
+                    if request is not None:
+                        request.is_sent = True
+            plain = b"".join([_frame(opcode, stream, body) for opcode, stream, body, _ in frames])
+            with self._tls_lock:
+                self._tls.write(plain)
                 data = self._out.read()
             self._push(data, until)
-        except _Lost:
-            raise
         except BaseException as error:
             # Half a frame may be on its way.
-            lost = _Lost(_reason(error), True)
-            with self._lock:
-                self._finish(lost)
-            if isinstance(error, (OSError, _TimedOut)):
-                raise lost from error
-            raise
-        finally:
-            self._writing.release()
+            self.close(_reason(error))
+            if not isinstance(error, (OSError, _TimedOut)):
+                raise
 
     def _push(self, data: bytes, until: float) -> None:
         rest, was_full = memoryview(data), False
@@ -1627,11 +1742,18 @@ class _Connection:
                 if not self._ready(min(until - time.monotonic(), 0.1), reads, True) and time.monotonic() >= until:
                     raise _TimedOut(True) from None
                 if reads:
-                    with self._lock:
-                        if not self._is_read and self._end is None:
-                            self._read_locked(0)
+                    self._read_available()
 
     # Reading
+
+    def _read_available(self) -> None:
+        """Reads what has come, if no other thread reads."""
+        with self._lock:
+            if not self._is_read and self._end is None:
+                try:
+                    self._read_locked(0)
+                finally:
+                    self._pass_on()
 
     def _read_locked(self, until: float) -> None:
         """Reads once while others may use the connection. The lock is held before and behind it."""
@@ -1658,8 +1780,7 @@ class _Connection:
         """Wakes a thread that waits, to read instead of this one."""
         if not self._is_read:
             for request in self._requests.values():
-                if request.waits and request.turn is not None:
-                    request.turn.notify()
+                if request.wake():
                     return
 
     def _end_silence(self) -> None:
@@ -1679,9 +1800,9 @@ class _Connection:
             raise _Lost("the node stopped answering", True)
         self._pinged = now
         if pinged is None:
-            # PING cannot pass a frame that is stuck. That says nothing of the requests that were sent before.
-            with contextlib.suppress(_TimedOut):
-                self._send(_PING, 0, bytes(8), min(until, now + 1))
+            with self._lock:
+                self._queue.append((_PING, 0, bytes(8), None))
+            self._flush(min(until, now + 1))
         else:
             self.is_silent = True
             if cluster is not None:
@@ -1695,7 +1816,7 @@ class _Connection:
         if not data:
             raise _Lost("the node closed the connection", True)
         parts, closed = [], False
-        with self._lock:
+        with self._tls_lock:
             self._in.write(data)
             try:
                 while self._in.pending or self._tls.pending():
@@ -1722,13 +1843,9 @@ class _Connection:
                 request = self._requests[stream]
                 if request.wanted:
                     request.answers.append((opcode, body))
-                    if request.waits and request.turn is not None:
-                        request.turn.notify()
+                    request.wake()
                 if opcode != _SCAN_BATCH or body.progress != 0:
-                    self._state.finish(stream)
-                    del self._requests[stream]
-                    if not self._requests and (self._leaving or self._state.drained):
-                        self._finish(_Lost("the node takes no new requests on this connection", False))
+                    self._release(stream)
             elif verdict == "welcome":
                 self.welcome = _Welcome.decoded(data)
                 if self.welcome.version != 1 or not self.welcome.streams:
@@ -1754,8 +1871,7 @@ class _Connection:
         except OSError:
             pass
         for request in self._requests.values():
-            if request.turn is not None:
-                request.turn.notify()
+            request.wake()
 
 
 def _address(text: str) -> tuple[str, int]:
@@ -1794,6 +1910,14 @@ class _Settings:
     silence: float
     program: str
     program_version: str
+
+
+class _Route(NamedTuple):
+    """What one attempt is sent by: a connection, the caller's handle on it, and whom that stands for."""
+
+    connection: _Connection
+    handle: bytes
+    principal: str
 
 
 class _Attempt:
@@ -1906,24 +2030,26 @@ class _Known:
 
         return shape(self.dataset) == shape(other.dataset)
 
-    def named(self, name: str, to_write: bool = False) -> Field:
-        """A write may name a paused field: only the node knows whether the pause is all that forbids it."""
+    def named(self, name: str, or_paused: bool = False) -> Field:
+        """The field of this name. A request may name a paused one, so that the node refuses it and logs that."""
         if name not in self.fields:
             for paused, until in self.dataset.paused_fields:
                 if paused.name != name:
                     continue
-                if to_write:
+                if or_paused:
                     return paused
                 raise Denied(f"sharing is paused: until {until}", 2005)
             code, names = self.dataset.code, ", ".join(self.fields)
             raise Invalid(f"{code} has no field {name!r} that the caller sees; it has {names}")
         return self.fields[name]
 
-    def columns(self, wanted: list[str] | None) -> tuple[list[int] | None, dict[str, None]]:
-        """The numbers of the wanted fields, and a record of them without values."""
-        if wanted is None:
-            return None, dict.fromkeys(self.fields)
-        return [self.named(name).number for name in wanted], dict.fromkeys(wanted)
+    def numbers(self, wanted: list[str] | None) -> list[int] | None:
+        """The numbers of the wanted fields, for a request."""
+        return None if wanted is None else [self.named(name, or_paused=True).number for name in wanted]
+
+    def blank(self, wanted: list[str] | None) -> dict[str, None]:
+        """A record of the wanted fields without values, for an answer. Refuses a paused field, which is not null."""
+        return dict.fromkeys(self.fields if wanted is None else [self.named(name).name for name in wanted])
 
     def encoded(self, operation: Put | Update | Delete) -> bytes:
         """The operation with the numbers of this dataset and its fields."""
@@ -1931,7 +2057,7 @@ class _Known:
         if not isinstance(operation, Delete):
             kind = 1 if isinstance(operation, Put) else 2
             for name, value in operation.fields.items():
-                seen = self.named(name, to_write=True)
+                seen = self.named(name, or_paused=True)
                 try:
                     fields.append((seen.number, *_content(value, seen.kind, seen.scale)))
                 except Invalid as error:
@@ -1978,6 +2104,43 @@ class _Reading:
         return not self.known.is_like(old)
 
 
+class _ScanStream:
+    """The SCAN that a scan has in flight. Another is begun after a last batch, a failure or `close`."""
+
+    def __init__(self, caller: Caller, attempt: _Attempt, order: bytes) -> None:
+        self._caller = caller
+        self._attempt = attempt
+        self._order = order
+        self._open: tuple[_Route, _Request] | None = None
+
+    def next(self, body: Callable[[], bytes]) -> _Batch:
+        """The next batch. `body` makes a SCAN that continues after the last one, without handle and order."""
+        resume = self._open[0] if self._open else None
+        return self._caller._retry(self._attempt, lambda route: self._receive(route, body), resume=resume)
+
+    def _receive(self, route: _Route, body: Callable[[], bytes]) -> _Batch:
+        connection, until = route.connection, self._attempt.until
+        if self._open is None or self._open[0] is not route:
+            if self._order:
+                connection.require(_FEATURE_ORDER_AND_GROUPS)
+            if re.match(rb" *[vV][iI] *\(", self._order[2:]):  # after its length
+                connection.require(_FEATURE_ALPHABET)
+            self._open = route, connection.begin(_SCAN, route.handle + body() + self._order, until)
+        batch: _Batch = connection.next(self._open[1], _SCAN_BATCH, until)
+        if batch.progress == 0:
+            connection.grant(self._open[1], until)
+        else:
+            self._open = None
+        return batch
+
+    def close(self) -> None:
+        """Cancels the request, if it is still in flight."""
+        if self._open is not None:
+            route, request = self._open
+            self._open = None
+            route.connection.abandon(request)
+
+
 class Caller:
     """Reads and writes for one system: `Client` for that of its certificate, `Client.as_` for others.
 
@@ -2004,11 +2167,11 @@ class Caller:
 
     def principal(self, *, deadline: float | None = None) -> str:
         """Whom the cluster takes the caller for: `role/agency/system`."""
-        return self._bound(self._attempt(deadline))[2]
+        return self._bound(self._attempt(deadline)).principal
 
     def cluster(self, *, deadline: float | None = None) -> tuple[str, str]:
         """The name and the id of the cluster that answers. A restored or recovered cluster has a new id."""
-        welcome = self._cluster.connection(self._attempt(deadline)).welcome
+        welcome = self._retry(self._attempt(deadline), lambda route: route.connection.welcome, binds=False)
         return welcome.cluster, welcome.cluster_id.hex()
 
     # Reading
@@ -2063,8 +2226,7 @@ class Caller:
         records: list[Record | None] = []
 
         def ask(known: _Known) -> tuple[list[Record | None], _Info]:
-            numbers, nothing = known.columns(wanted)
-            head = _preamble(known.dataset.number, max_age, numbers, self._context)
+            head = _preamble(known.dataset.number, max_age, known.numbers(wanted), self._context)
             part = encoded[len(records) : len(records) + 1024]
             if len(keys) == 1:
                 data, place, count = self._ask(_GET, head + part[0], _RECORD, attempt), 32, 1
@@ -2074,6 +2236,7 @@ class Caller:
                 if not 0 < count <= len(part):
                     raise KhoError("a node answered with another number of records", _BAD_BODY)
             info, read = _decoded(_Info.decoded, data), []
+            nothing = known.blank(wanted)
             for key in part[:count]:
                 found, place = _decoded(_found, data, place)
                 record = None if found is None else _decoded(_record, key[2:], data, *found, known.names, nothing)
@@ -2200,7 +2363,7 @@ class Caller:
             return self._newest(dataset, options.get("max_age"), self._attempt(options.get("deadline")))
 
         known, keys = describe(), []
-        columns: dict[str, list[Value]] = {name: [] for name in known.columns(wanted)[1]}
+        columns: dict[str, list[Value]] = {name: [] for name in (known.fields if wanted is None else wanted)}
         changed = Invalid("the dataset's fields changed during the scan: begin it again", _INVALID_TOKEN)
         for record in self.scan(dataset, fields=wanted, **options):
             if record.keys() != columns.keys():
@@ -2212,14 +2375,14 @@ class Caller:
             raise changed
         index, series = pandas.Index(keys, dtype="string", name=known.dataset.key_name), {}
         for name, values in columns.items():
-            dtype = object if Hidden in map(type, values) else _DTYPES.get(known.fields[name].kind, object)
+            dtype = object if Hidden in map(type, values) else _DTYPES.get(known.named(name).kind, object)
             series[name] = _series(pandas, values, dtype).set_axis(index)
         return pandas.DataFrame(series, index=index)
 
     def _scan(
         self,
         code: str,
-        selection: Any,
+        selection: Callable[..., bytes],
         where: str,
         order: bytes,
         limit: int | None,
@@ -2233,65 +2396,43 @@ class Caller:
         # or rights have changed, a new selection begins at the last key that was returned.
         token, at, last = b"", None, None
         reading = _Reading(self, code, max_age, attempt)
-        while left != 0:
-            if order and at is not None:
-                # Under an order no key says where the scan is.
-                changed = "the dataset's fields or the caller's rights changed"
-                raise Invalid(f"{changed} during an ordered scan: begin it again", _INVALID_TOKEN)
-            connection, handle, _ = self._bound(attempt)
-            if order:
-                connection.require(_FEATURE_ORDER_AND_GROUPS)
-            if re.match(rb" *[vV][iI] *\(", order[2:]):  # after its length
-                connection.require(_FEATURE_ALPHABET)
-            request = None
-            try:
-                numbers, nothing = reading.known.columns(wanted)
-                body = (
-                    handle
-                    + _preamble(reading.known.dataset.number, max_age, numbers, self._context)
-                    + selection(at=at)
-                    + struct.pack(">IHH", left or 0, 0, _SCAN_CREDIT_FIRST)
-                    + _bytes16(token)
-                    + order
-                )
-                request = connection.begin(_SCAN, body, attempt.until)
-                while True:
-                    self._cluster.replace_outdated(attempt)
-                    opcode, batch = connection.next(request, attempt.until)
-                    if opcode == _ERROR:
-                        raise _decoded(connection.refusal, batch)
-                    if opcode != _SCAN_BATCH:
-                        raise KhoError("a node answered with another kind of frame", _BAD_BODY)
-                    if not reading.holds_for(batch.info):
-                        token, at = b"", last
-                        break
-                    if batch.progress == 0:
-                        connection.grant(request, attempt.until)
-                    for key, start, end in batch.rows if left is None else batch.rows[:left]:
-                        if key == at:
-                            continue
-                        record = _decoded(_record, key, batch.data, start, end, reading.known.names, nothing)
-                        record.disclosure = batch.info.disclosure
-                        if left is not None:
-                            left -= 1
-                        last = key
-                        yield record
-                    token = batch.token
-                    attempt.succeeded(self._seconds(deadline))
-                    if batch.progress == 1:
-                        return
-                    if batch.progress == 2 or left == 0:
-                        break
-            except (Denied, Invalid) as error:
-                if not (reading.has_changed() or error.number == _INVALID_TOKEN and token):
-                    error._cite(where)
-                    raise
-                token, at = b"", last
-            except (KhoError, _Lost, _TimedOut) as error:
-                self._recover(error, connection, attempt, False)
-            finally:
-                if request is not None:
-                    connection.abandon(request)
+        stream = _ScanStream(self, attempt, order)
+
+        def body() -> bytes:
+            head = _preamble(reading.known.dataset.number, max_age, reading.known.numbers(wanted), self._context)
+            return head + selection(at=at) + struct.pack(">IHH", left or 0, 0, _SCAN_CREDIT_FIRST) + _bytes16(token)
+
+        with contextlib.closing(stream):
+            while left != 0:
+                try:
+                    batch = stream.next(body)
+                    nothing = reading.known.blank(wanted)
+                except (Denied, Invalid) as error:
+                    if not (reading.has_changed() or error.number == _INVALID_TOKEN and token):
+                        error._cite(where)
+                        raise
+                    batch = None
+                if batch is None or not reading.holds_for(batch.info):
+                    if order and last is not None:
+                        # Under an order no key says where the scan is.
+                        changed = "the dataset's fields or the caller's rights changed"
+                        raise Invalid(f"{changed} during an ordered scan: begin it again", _INVALID_TOKEN)
+                    stream.close()
+                    token, at = b"", last
+                    continue
+                for key, start, end in batch.rows if left is None else batch.rows[:left]:
+                    if key == at:
+                        continue
+                    record = _decoded(_record, key, batch.data, start, end, reading.known.names, nothing)
+                    record.disclosure = batch.info.disclosure
+                    if left is not None:
+                        left -= 1
+                    last = key
+                    yield record
+                if batch.progress == 1:
+                    return
+                token = batch.token
+                attempt.succeeded(self._seconds(deadline))
 
     def changes(
         self,
@@ -2325,8 +2466,7 @@ class Caller:
         attempt = _Attempt(wait + self._seconds(deadline))
 
         def ask(known: _Known) -> tuple[Changes, _Info]:
-            numbers, nothing = known.columns(wanted)
-            head = _preamble(known.dataset.number, None, numbers, self._context)
+            head = _preamble(known.dataset.number, None, known.numbers(wanted), self._context)
 
             def body() -> bytes:
                 left = math.ceil(1000 * min(wait, max(0, wait_end - time.monotonic())))
@@ -2334,6 +2474,7 @@ class Caller:
 
             data = self._ask(_WATCH, body, _CHANGES, attempt)
             info, begins, found, whole, after = _changes(data)
+            nothing = known.blank(wanted)
             told = []
             for key, place in found:
                 record = None if place is None else _record(key.encode(), data, *place, known.names, nothing)
@@ -2431,7 +2572,7 @@ class Caller:
         """Writes by these descriptions under a new number. The node refuses it if the catalogue has changed since."""
         body = b"".join([seen[each.dataset].encoded(each) for each in operations])
         described_at = min(known.policy for known in seen.values())
-        principal = self._bound(attempt)[2]
+        principal = self._bound(attempt).principal
         session = self._cluster.session(principal)
         number, sequence = session.begin(self, attempt)
         try:
@@ -2474,74 +2615,77 @@ class Caller:
     ) -> bytes:
         """Sends a request until there is an answer. `body`: without the handle; a function makes it for each
         attempt. `feature`: the one that it needs."""
-        while True:
-            connection, handle, _ = self._bound(attempt)
-            if feature:
-                connection.require(feature)
-            try:
-                kind, answer = connection.call(opcode, handle + (body() if callable(body) else body), attempt.until)
-                if kind == expected:
-                    return bytes(answer)
-                if kind != _ERROR:
-                    raise _Violation(_BAD_BODY)
-                raise connection.refusal(answer)
-            except (KhoError, _Lost, _TimedOut, _Violation) as error:
-                self._recover(error, connection, attempt, writes)
 
-    def _recover(self, error: Exception, connection: _Connection, attempt: _Attempt, writes: bool) -> None:
-        """After what is no answer: returns when the request may be sent again, otherwise raises how the call ends."""
+        def send(route: _Route) -> bytes:
+            if feature:
+                route.connection.require(feature)
+            whole = route.handle + (body() if callable(body) else body)
+            return route.connection.call(opcode, whole, expected, attempt.until)
+
+        return self._retry(attempt, send, writes=writes)
+
+    def _bound(self, attempt: _Attempt) -> _Route:
+        return self._retry(attempt, lambda route: route)
+
+    def _retry(
+        self,
+        attempt: _Attempt,
+        step: Callable[[_Route], _Answer],
+        *,
+        writes: bool = False,
+        binds: bool = True,
+        resume: _Route | None = None,
+    ) -> _Answer:
+        """Connects, binds the token and takes the step, until that succeeds or the call must end. Every request goes
+        through here. `resume` is the route of the first attempt; each later one has a new `_Route`."""
+        route = resume
+        while True:
+            self._cluster.replace_outdated(attempt)
+            connection = None
+            try:
+                connection = route.connection if route else self._cluster.connection(attempt.until)
+                if route is None:
+                    bound = connection.bind(self._token, self._digest, attempt.until) if binds else (b"", "")
+                    route = _Route(connection, *bound)
+                return step(route)
+            except _Violation as error:
+                attempt.uncertain |= writes and route is not None
+                attempt.fail(KhoError(str(error), error.number))
+            except (_Lost, _TimedOut) as error:
+                attempt.uncertain |= writes and route is not None and error.sent
+                if isinstance(error, _TimedOut) or connection is None:
+                    attempt.fail(Unavailable("no answer before the deadline"))
+                self._cluster.leave(connection, str(error))
+                attempt.wait(Unavailable(f"{connection.address}: {error}"))
+            except KhoError as error:
+                if writes and route is not None:
+                    is_open = attempt.uncertain and error.number not in _FINAL
+                    attempt.uncertain = is_open or error._retry == _SAME_SEQUENCE
+                if not (self._recover(error, connection, route) if connection else error._retry != _NEVER):
+                    attempt.fail(error)
+                attempt.wait(error, error._retry_after)
+            route = None
+
+    def _recover(self, error: KhoError, connection: _Connection, route: _Route | None) -> bool:
+        """Drops the handle or the connection that an ERROR is about. Whether another attempt may succeed."""
         cluster = self._cluster
-        if isinstance(error, _Violation):
-            attempt.uncertain |= writes
-            attempt.fail(KhoError(str(error), error.number))
-        if isinstance(error, _TimedOut):
-            attempt.uncertain |= writes and error.sent
-            attempt.fail(Unavailable("no answer before the deadline"))
-        if isinstance(error, _Lost):
-            attempt.uncertain |= writes and error.sent
-            cluster.leave(connection)
-            return attempt.wait(Unavailable(f"{connection.address}: {error}"))
-        assert isinstance(error, KhoError)
         if error.number in (_UNKNOWN_HANDLE, _UNAUTHENTICATED):
-            connection.bound.pop(self._digest, None)
+            # Another thread may have bound the token again.
+            if route is not None and connection.bound.get(self._digest) == (route.handle, route.principal):
+                connection.bound.pop(self._digest, None)
             if error.number == _UNKNOWN_HANDLE:
-                # The token's time is over, or so the next BIND says. Nothing was done.
-                return attempt.wait(error)
+                # The handle has ended, with its token or before. BIND tells which.
+                return True
             if " was revoked" in error.args[0]:
                 # Its successor may be on the disk. A refused token is no reason to leave the connection.
                 if cluster.reload() is not connection.identity:
-                    return cluster.leave(connection)
+                    cluster.leave(connection, "the client's certificate was revoked")
+                    return True
                 error.args = (error.args[0] + cluster.fault,)
-        if error._retry == _NEVER:
-            if error.number in _FINAL:
-                attempt.uncertain = False
-            attempt.fail(error)
-        if error._retry == _SAME_SEQUENCE:
-            attempt.uncertain |= writes
-        elif error._retry == _ELSEWHERE or error.number not in (_THROTTLED, _LOW_SPACE) and cluster.has_others:
-            cluster.leave(connection)
-        attempt.wait(error, error._retry_after)
-
-    def _bound(self, attempt: _Attempt) -> tuple[_Connection, bytes, str]:
-        """A connection, the caller's handle on it, and whom that stands for."""
-        while True:
-            connection = self._cluster.connection(attempt)
-            bound = connection.bound.get(self._digest)
-            if bound is None:
-                if len(connection.bound) >= connection.welcome.handles:
-                    # Handles cannot be given back.
-                    self._cluster.leave(connection)
-                    continue
-                try:
-                    kind, answer = connection.call(_BIND, _bytes16(self._token), attempt.until)
-                    if kind != _BOUND:
-                        raise _error(answer) if kind == _ERROR else _Violation(_BAD_BODY)
-                    body = _Body(answer)
-                    bound = connection.bound[self._digest] = body.take(4), body.text()
-                except (KhoError, _Lost, _TimedOut, _Violation) as error:
-                    self._recover(error, connection, attempt, False)
-                    continue
-            return connection, *bound
+        is_of_node = error._retry == _LATER and error.number not in (_THROTTLED, _LOW_SPACE)
+        if error._retry == _ELSEWHERE or is_of_node and cluster.choice.may_leave(connection.address, connection.opened):
+            cluster.leave(connection, f"the node answered KHO-{error.number}")
+        return error._retry != _NEVER
 
     # Datasets
 
@@ -2553,7 +2697,7 @@ class Caller:
         body = _preamble(0, max_age, None, self._context) + _bytes16(name) + bytes(4)
         answer = self._ask(_DESCRIBE, body, _DESCRIPTION, attempt)
         info, datasets, _ = _decoded(_description, answer)
-        principal = self._bound(attempt)[2]
+        principal = self._bound(attempt).principal
         if not datasets:
             self._cluster.datasets.pop((principal, code), None)
             if lapse := _lapse(answer):
@@ -2568,7 +2712,9 @@ class Caller:
 
     def _known(self, code: str, max_age: float | None, attempt: _Attempt) -> _Known:
         """The dataset as it was described last."""
-        return self._cluster.datasets.get((self._bound(attempt)[2], code)) or self._newest(code, max_age, attempt)
+        return self._cluster.datasets.get((self._bound(attempt).principal, code)) or self._newest(
+            code, max_age, attempt
+        )
 
     def _newest(self, code: str, max_age: float | None, attempt: _Attempt) -> _Known:
         known = self._describe(code, max_age, attempt)
@@ -2596,6 +2742,7 @@ class DatasetCalls:
         self.await_archive = functools.partial(caller.await_archive, code)
 
 
+_LOG: Final = logging.getLogger("kho")
 _SCAN_CREDIT_FIRST: Final = 2
 #: How often a client that is in use reads its certificate files.
 _RELOAD_SECONDS: Final = 5
@@ -2614,6 +2761,7 @@ class _NodeChoice:
 
     _MEMORY_SECONDS = 60
     _RETURN_SECONDS = 300
+    _STAY_SECONDS = 0.5
 
     def __init__(self, given: list[str]) -> None:
         self._given = given
@@ -2638,6 +2786,12 @@ class _NodeChoice:
 
     def has_failed(self, address: str) -> bool:
         return time.monotonic() < self._failed_until.get(address, 0)
+
+    def may_leave(self, current: str, opened: float) -> bool:
+        """Whether to leave a node that cannot answer. If all others have failed too, as without a quorum, a new
+        connection is kept for a while: otherwise each waiting call would cost a handshake."""
+        has_stayed = time.monotonic() - opened >= self._STAY_SECONDS
+        return any(each != current and (has_stayed or not self.has_failed(each)) for each in self.addresses)
 
     def overdue(self) -> float:
         """The seconds after which an answer, and then a PONG, is overdue. They double with each move, since the
@@ -2673,7 +2827,7 @@ class _Cluster:
     def forget(self) -> None:
         """Begins anew, as in a child of the process that made it."""
         self._guard = threading.Lock()
-        self._dialling = threading.Lock()
+        self._dialling = _SingleFlight()
         self._reloading = threading.Lock()
         self._current: _Connection | None = None
         #: Those that were left too: a call may still wait on one.
@@ -2681,6 +2835,8 @@ class _Cluster:
         self.choice = _NodeChoice(self._nodes)
         #: The newest connection, until its successor is dialled.
         self._last: _Connection | None = None
+        #: The newest connection, until its successor is in use.
+        self._newest: _Connection | None = None
         self._searching = threading.Lock()
         #: Rounds in which no node could be connected, and what the last one found.
         self._rounds = 0
@@ -2693,6 +2849,7 @@ class _Cluster:
         with self._guard:
             self._closed = True
             connections, self._current, self._last = list(self._connections), None, None
+            self._newest = None
         for connection in connections:
             connection.close()
 
@@ -2700,33 +2857,22 @@ class _Cluster:
     def has_others(self) -> bool:
         return len(self.choice.addresses) > 1
 
-    def connection(self, attempt: _Attempt) -> _Connection:
-        """The connection, made if there is none: every address is tried once, then again until the deadline."""
-        self.replace_outdated(attempt)
+    def connection(self, until: float) -> _Connection:
+        """The connection. If there is none, one thread tries every address once, and all share its outcome."""
+        rounds = self._rounds
         while True:
-            rounds = self._rounds
             connection = self._current
             if connection is not None and connection.usable:
                 return connection
             if self._closed:
-                attempt.fail(Invalid("the client is closed"))
-            if not self._dialling.acquire(timeout=max(0, attempt.until - time.monotonic())):
-                attempt.fail(Unavailable("no answer before the deadline"))
-            try:
-                connection = self._current
-                if connection is not None and connection.usable:
-                    return connection
-                # Another thread's round that has just failed is as good as one of this thread's own.
-                if self._rounds == rounds:
-                    connection = self._dial(attempt.until)
-                    if connection is not None:
-                        return connection
-                failure = self._failure
-            finally:
-                self._dialling.release()
-            if failure._retry == _NEVER:
-                attempt.fail(failure)
-            attempt.wait(failure, failure._retry_after)
+                raise Invalid("the client is closed")
+            if self._rounds != rounds:
+                raise copy.copy(self._failure)
+            if time.monotonic() >= until:
+                raise _TimedOut(False)
+            with self._dialling.lead(until) as leads:
+                if leads and self._current is connection and (dialled := self._dial(until)):
+                    return dialled
 
     def reload(self) -> _Identity:
         """Reads the certificate files, and uses them from now on if they are new and fit. What is in use."""
@@ -2741,9 +2887,12 @@ class _Cluster:
         """When it is time, reads the certificate files and connects again if they have changed. The old connection
         stays if that fails, since the node may not trust them yet; but not if an authority has gone, which may be the
         node's."""
-        if time.monotonic() < self._reload_at or not self._dialling.acquire(blocking=False):
+        if time.monotonic() < self._reload_at:
             return
-        try:
+        with self._dialling.lead(0) as leads:
+            if not leads:
+                return
+            self._reload_at = time.monotonic() + _RELOAD_SECONDS
             identity, old = self.reload(), self._current
             if old is None:
                 return
@@ -2754,11 +2903,9 @@ class _Cluster:
                 now = time.monotonic()
                 if self._dial(now + min(self.settings.connect_timeout, (attempt.until - now) / 2), old) is not None:
                     old.leave()
+                self._reload_at = time.monotonic() + _RELOAD_SECONDS
             elif preferred := self.choice.take_preferred(old.address):
                 self.move(old, preferred)
-        finally:
-            self._reload_at = time.monotonic() + _RELOAD_SECONDS
-            self._dialling.release()
 
     def move(self, old: _Connection, preferred: list[str] | None = None, if_silent: bool = False) -> None:
         """Tries other nodes on a thread, so that no call waits for that."""
@@ -2770,6 +2917,7 @@ class _Cluster:
         """Goes to the first node that is of the same cluster and well: an old site may not be fenced yet."""
         if if_silent and not self._searching.acquire(blocking=False):
             return
+        why = "a preferred node answers again" if preferred else f"the node is {'silent' if if_silent else 'impaired'}"
         try:
             for address in preferred or self.choice.order():
                 if address == old.address or self._current is not old or if_silent and not old.is_silent:
@@ -2780,7 +2928,7 @@ class _Cluster:
                     continue
                 if new is None:
                     continue
-                if new.welcome.impaired or if_silent and not old.is_silent or not self._use(new, instead_of=old):
+                if new.welcome.impaired or if_silent and not old.is_silent or not self._use(new, why, instead_of=old):
                     new.close()
                     continue
                 if preferred is None:
@@ -2807,16 +2955,20 @@ class _Cluster:
             return None
         return connection
 
-    def _use(self, connection: _Connection, instead_of: _Connection | None = None) -> bool:
+    def _use(self, connection: _Connection, why: str, instead_of: _Connection | None = None) -> bool:
+        """Makes it the current connection. `why` is logged if it replaces one to another node that still works."""
         with self._guard:
             if self._closed or instead_of is not None and self._current is not instead_of:
                 return False
             self.choice.learn(connection.welcome.query_nodes)
             if self.has_others:
                 connection.cluster = weakref.ref(self)
-            self._current = self._last = connection
+            old = self._newest
+            self._current = self._last = self._newest = connection
             self._connections.add(connection)
-            return True
+        if old is not None and old.address != connection.address:
+            _LOG.info("changed from node %s to %s: %s", old.address, connection.address, old.why_left or why)
+        return True
 
     def _attempts(self, working: _Connection | None) -> list[tuple[str, _Connection | None]]:
         """The addresses to dial, each with the connection whose cluster it must have."""
@@ -2848,7 +3000,7 @@ class _Cluster:
                 continue
             if connection is None:
                 continue
-            if not self._use(connection):
+            if not self._use(connection, "the certificate files have changed"):
                 connection.close()
                 return None
             if connection.welcome.impaired and self.has_others:
@@ -2861,12 +3013,12 @@ class _Cluster:
         self._rounds += 1
         return None
 
-    def leave(self, connection: _Connection) -> None:
+    def leave(self, connection: _Connection, why: str = "the connection was left") -> None:
         """The next request goes to another connection; what is under way on this one is still answered."""
+        connection.leave(why)
         with self._guard:
             if self._current is connection:
                 self._current = None
-        connection.leave()
 
     def session(self, principal: str) -> _Session:
         with self._guard:

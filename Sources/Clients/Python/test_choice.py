@@ -4,13 +4,15 @@ import copy
 import socket
 import threading
 import time
+from unittest import mock
 
 import kho
 from test_reload import AtANode
+from test_watch import error
 
 
 class Choice(AtANode):
-    def node(self, name, cluster=0, impaired=False, ignored=(), before=b""):
+    def node(self, name, cluster=0, impaired=False, ignored=(), before=b"", refusals=()):
         """Starts a node that binds its own name. Returns its address."""
 
         def answer(opcode, stream, body, _):
@@ -18,6 +20,8 @@ class Choice(AtANode):
                 return b""
             if opcode == kho._PING:
                 return kho._frame(kho._PONG, 0, body)
+            if opcode == kho._BIND and refusals:
+                return kho._frame(kho._ERROR, stream, refusals.pop()[1])
             frame = self.answer(opcode, stream, body, name)
             if opcode != kho._HELLO:
                 return before + frame
@@ -66,3 +70,9 @@ class Choice(AtANode):
         nodes = self.node("a"), self.node("b")
         for spread, names in (False, {nodes[0]}), (True, set(nodes)):
             self.assertEqual({self.connect(*nodes, spread=spread)._cluster.choice.order()[0] for _ in range(40)}, names)
+
+    def test_a_change_of_node_is_logged_and_not_repeated_while_all_nodes_fail(self):
+        first, second = (self.node(name, refusals=[error(5001, 9, 1)] * 3) for name in "ab")
+        with mock.patch.object(kho._NodeChoice, "_STAY_SECONDS", 60, create=True), self.assertLogs("kho") as logs:
+            self.assertEqual(self.connect(first, second).as_("secret").principal(), "b")
+        self.assertEqual(logs.output, [f"INFO:kho:changed from node {first} to {second}: the node answered KHO-5001"])

@@ -386,7 +386,7 @@ class Callers(unittest.TestCase):
         def refusal(rest):
             caller = kho.Caller(mock.Mock(), b"", (b"", b"", b""))
             caller._ask = lambda *_: bytes(kho._Info.SIZE + 3) + rest
-            caller._bound = lambda _: (None, 1, "consumer/a/b")
+            caller._bound = lambda _: kho._Route(None, 1, "consumer/a/b")
             self.assertEqual(caller.describe("d", deadline=1), [])
             with self.assertRaises(kho.Denied) as raised:
                 caller._newest("d", None, None)

@@ -16,10 +16,15 @@ class PausedField(Scripted):
         return super().description() + bytes(6) + paused
 
     def test_a_read_names_the_pause_until_it_ends(self):
-        self.assertRaisesRegex(kho.Denied, "KHO-2005 .*2099", self.client.get, "d", "k", fields=["phone"])
+        refusal = kho._ERROR, error(2005, 3)[1][:-2] + text("until 2099")
+        # The node is asked, so that it logs the refusal. If it answers, the field is still not taken for null.
+        self.script = [lambda _: refusal, lambda _: self.batch(["k"], 1)]
+        for _ in range(2):
+            self.assertRaisesRegex(kho.Denied, "KHO-2005 .*2099", list, self.client.scan("d", fields=["phone"]))
+        self.assertEqual(self.script, [])
         self.assertRaises(kho.Invalid, self.client.get, "d", "k", fields=["other"])
         self.fields.append("phone")
-        self.script = [lambda _: self.batch([], 1)]
+        self.script = [lambda _: self.batch([], 1)] * 2
         self.assertEqual(list(self.client.scan("d", fields=["phone"])), [])
 
     def test_a_write_is_left_to_the_node(self):
