@@ -150,7 +150,8 @@ let product: [Target] = [
         "Sources/Formats/Reports", uses: ["Localization", "Tabular", "AdminWire", "Records", "Core"],
         settings: unoptimizedInTests),
     module("Sources/Formats/Localization", uses: ["Core", "Resources"]),
-    module("Sources/Formats/Tabular", uses: ["Wire", "Records", "Compression", "JSON", "Core", "CExpat"]),
+    module(
+        "Sources/Formats/Tabular", uses: ["Wire", "Records", "Compression", "Cryptography", "JSON", "Core", "CExpat"]),
 
     // Server: a node and its services.
     program("Sources/Server/khod", uses: ["Node", "NodeFiles", "Configuration", "Core", arguments]),
@@ -402,7 +403,7 @@ let testTargets: [Target] = [
     tests(
         "Tests/HTTP/StewardPagesTests",
         uses: [
-            "kho", "kho-http", "StewardPages", "HTTPGateway", "khod", "KhoClient", "Records", "Configuration", "JSON",
+            "kho", "kho-http", "StewardPages", "HTTPGateway", "Tabular", "khod", "KhoClient", "Records", "Configuration", "JSON",
             "Core", "Harness", "TestSupport", nio,
         ]),
     tests(

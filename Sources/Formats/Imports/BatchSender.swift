@@ -1,6 +1,7 @@
 import Core
 import Inference
 import KhoClient
+import Tabular
 
 /// Records that are sent together, and what the lines among them gave that are no records.
 struct ImportBatch: Sendable {
@@ -28,6 +29,10 @@ struct BatchOutcome: Sendable {
     var rejects: [Reject] = []
     /// The records among the rejects whose unique values another record had.
     var duplicates: [MappedRecord] = []
+    /// For the `ImportPlan`.
+    var changes: [RecordChange] = []
+    /// See `ImportPlan.changedAt`.
+    var changedAt: Int64?
     /// Of the last write.
     var index = LogIndex(0)
     /// Of the first write.
@@ -43,6 +48,7 @@ struct BatchOutcome: Sendable {
         unchanged += other.unchanged
         rejects += other.rejects
         duplicates += other.duplicates
+        changes += other.changes
         index = max(index, other.index)
         failure = failure ?? other.failure
     }
@@ -57,12 +63,20 @@ struct BatchSender: Sendable {
     var skipsUnchanged: Bool = false
     private let options: ImportOptions
     private let target: ImportTarget
+    private let comparison: BatchComparison
+    /// Whether an export may show the writer what it must not write, so that such rows are compared first.
+    let readsMoreThanItWrites: Bool
 
-    init(client: KhoClient, dataset: DatasetDescription, _ options: ImportOptions) {
+    init(client: KhoClient, dataset: DatasetDescription, versions: VersionColumn? = nil, _ options: ImportOptions) {
         self.client = client
         timeout = options.timeout
         self.options = options
         target = ImportTarget(dataset)
+        comparison = BatchComparison(
+            rules: RecordComparison(dataset, versions, options),
+            codes: CodeTableReader(client: client, dataset: dataset, options),
+            reader: RecordOperations(client: client, dataset: dataset, options), isPlan: options.isPlan)
+        readsMoreThanItWrites = dataset.importTerms?.readsMore == true && options.plannedWrite == nil
     }
 
     /// Whether the caller is a system of the dataset's owner. Nodes skip nothing for others, who would only be refused
@@ -83,7 +97,20 @@ struct BatchSender: Sendable {
         var rest = batch.records[...]
         var size = max(1, rest.count)
         var refused = 0
+        let isPlanned = comparison.rules.hasVersions && options.plannedWrite == nil || rest.first?.planned != nil
+        var mustCompare =
+            options.isPlan
+            || rest.first?.planned == nil
+                && (isPlanned || readsMoreThanItWrites && rest.contains(where: comparison.rules.isNeeded))
+        var mayHaveNames = options.takesNames
         while !rest.isEmpty {
+            if exchange(&mustCompare, with: false) {
+                do throws(KhoError) { rest = try await comparison.writes(among: Array(rest), &outcome)[...] } catch {
+                    outcome.failure = error
+                    return outcome
+                }
+                continue
+            }
             let part = rest.prefix(size)
             var additions: Set<[UInt8]> = []
             do throws(KhoError) {
@@ -95,18 +122,30 @@ struct BatchSender: Sendable {
                 rest = rest.dropFirst(part.count)
                 size = min(batch.records.count, size * 2)
             } catch {
-                guard case (let place, var reject)? = Self.reject(part, error, additions, in: target) else {
+                let refusal: WireError? = if case .node(let refusal) = error { refusal } else { nil }
+                if refusal?.rule == .notInCodeList, exchange(&mayHaveNames, with: false) {
+                    let codes = await comparison.codes.table()
+                    for index in rest.indices { rest[index].values = codes.withCodes(rest[index].values) }
+                    continue
+                }
+                guard
+                    case (let place, var reject)? = Self.reject(part, error, additions, in: target, isPlanned: isPlanned)
+                else {
+                    // The rows that the writer may only read may be unchanged.
+                    mustCompare = error.isDenial && readsMoreThanItWrites && part.first?.planned == nil
+                    if mustCompare { continue }
                     outcome.failure = error
                     return outcome
                 }
                 if let place {
-                    if options.plannedWrite != nil, case .node(let refusal) = error, refusal.code == .conflict,
-                        !error.isDuplicate
-                    {
-                        reject.message = "the record was written meanwhile"
+                    let record = rest.remove(at: rest.startIndex + place)
+                    if options.plannedWrite != nil || record.planned != nil, refusal?.code == .conflict, !error.isDuplicate {
+                        reject.message =
+                            record.planned?.kind == .put
+                            ? "a record with this key was added meanwhile, or you may not see it"
+                            : "the record was written meanwhile"
                     }
                     outcome.rejects.append(reject)
-                    let record = rest.remove(at: rest.startIndex + place)
                     if error.isDuplicate { outcome.duplicates.append(record) }
                     refused += 1
                 }
@@ -144,14 +183,16 @@ struct BatchSender: Sendable {
         let attempts = client.writeAttempts(timeout)
         var races = 0
         var options = options
-        var skips = skipsUnchanged
+        let isPlanned = options.plannedWrite != nil || records.first?.planned != nil
+        var skips = skipsUnchanged && !isPlanned
         while true {
             let described = try target.description(for: records)
             let operations = try await RecordOperations(client: client, dataset: described, options).operations(records)
             var writing = WriteOptions(context: options.context, deadline: options.timeout)
             writing.describedAt = described.describedAt
+            writing.omitsRows = options.omitsRows && records.first?.planned != nil
             // A planned write keeps its condition, so a conflict rejects it.
-            if options.plannedWrite == nil { additions = Set(operations.filter { $0.condition == .absent }.map(\.key)) }
+            if !isPlanned { additions = Set(operations.filter { $0.condition == .absent }.map(\.key)) }
             do throws(KhoError) {
                 let written = try await client.write(.batch, operations, writing, skipsUnchanged: skips)
                 return (written.index, Int(written.unchanged))
@@ -161,7 +202,7 @@ struct BatchSender: Sendable {
                     continue
                 }
                 // Somebody was faster, and has added or deleted one of them.
-                if case let .node(refusal) = error, races < Self.racesMax, !attempts.isOver,
+                if case let .node(refusal) = error, !isPlanned, races < Self.racesMax, !attempts.isOver,
                     refusal.code == .conflict && !additions.isEmpty || refusal.code == .notFound
                 {
                     races += 1
@@ -188,7 +229,8 @@ struct BatchSender: Sendable {
     /// The record that the error is about, and why it is not taken. The place is nil if it is one of several, which a smaller batch tells; all is nil
     /// if the error is not about a record.
     static func reject(
-        _ part: ArraySlice<MappedRecord>, _ error: KhoError, _ additions: Set<[UInt8]>, in target: ImportTarget
+        _ part: ArraySlice<MappedRecord>, _ error: KhoError, _ additions: Set<[UInt8]>, in target: ImportTarget,
+        isPlanned: Bool = false
     ) -> (place: Int?, Reject)? {
         guard let first = part.first, !error.isCatalogueChanged else { return nil }
         func one(_ place: Int, _ column: String?, _ rule: Reject.Rule, _ message: String) -> (Int?, Reject) {
@@ -205,6 +247,11 @@ struct BatchSender: Sendable {
             if let rule = error.rule { return one(place, column, .schema(rule), rule.text) }
             if !error.detail.isEmpty { return one(place, column, .refused, error.detail) }
             return one(place, column, .refused, "KHO-\(error.number): \(error.english)")
+        // A plan cannot know the conditions of the writer's agreements.
+        case .node(let denial) where error.isDenial && isPlanned:
+            guard let place = denial.operation, place < part.count else { return nil }
+            let message = denial.detail.isEmpty ? "your rights do not cover this change of this record" : denial.detail
+            return one(place, nil, .refused, message)
         // Who does not see every record cannot know that the key is free, and a whole record needs every field's right.
         case let .node(error) where error.number == ErrorCode.denied.rawValue && !additions.isEmpty:
             let place = error.operation ?? (part.count == 1 ? 0 : nil)
@@ -226,4 +273,9 @@ struct BatchSender: Sendable {
         default: return nil
         }
     }
+}
+
+extension KhoError {
+    /// `DENIED` itself, and no pause or limit.
+    fileprivate var isDenial: Bool { if case .node(let error) = self { error.number == ErrorCode.denied.rawValue } else { false } }
 }

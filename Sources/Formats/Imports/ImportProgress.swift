@@ -35,6 +35,18 @@ package struct ImportOptions: Sendable {
     package var timeout = Duration.seconds(60)
     /// Nothing is written, and only the rules that need no node are checked.
     package var isDryRun = false
+    /// With `isDryRun`: each row is compared with its record, and the summary has the plan.
+    package var isPlan: Bool = false
+    /// A comparison ignores what a spreadsheet may lose of a value, as it always does with versions.
+    package var isFromSpreadsheet: Bool = false
+    /// An edited row is written even if its record has changed or gone since the download.
+    package var overwrites: Bool = false
+    /// Whether planned records are those of a file that also has unchanged rows.
+    package var omitsRows: Bool = true
+    /// The name of a code stands for that code.
+    package var takesNames: Bool = false
+    /// The keys of the file, which are codes too in a list that names itself.
+    package var fileKeys: KeyHashes?
     /// A field that the file does not name becomes null, instead of staying as it is.
     package var isWhole = false
     /// For whom and why the import runs, for the disclosure log.
@@ -65,6 +77,8 @@ package struct ImportSummary: Sendable {
     package var duplicates = 0
     /// How many records at the start of a mirror's surplus are removed already.
     package var removed = 0
+    /// See `ImportOptions.isPlan`. That of an import which writes has only the outdated rows.
+    package var plan: ImportPlan = ImportPlan()
 
     package var recordsPerSecond: Double { milliseconds > 0 ? Double(writtenNow) * 1_000 / milliseconds : 0 }
 }
@@ -89,12 +103,15 @@ package struct RejectGroups: Equatable, Sendable {
     package private(set) var groups: [Group] = []
     /// Rejects that were too many to be counted by their cause.
     package private(set) var others = 0
+    /// Whether any has the rule `conflict`.
+    package private(set) var hasConflicts: Bool = false
 
     private static let groupsMax = 100
 
     package init() {}
 
     package mutating func add(_ reject: Reject) {
+        if reject.rule == .conflict { hasConflicts = true }
         // The one message that speaks of another line.
         let message = reject.rule == .duplicateKey ? "an earlier line has the same key" : reject.message
         let position = groups.firstIndex { $0.message == message && $0.column == reject.column }

@@ -45,6 +45,8 @@ final class ImportTarget: Sendable {
         guard found.id == first.id, found.knowsItsRecords || !first.knowsItsRecords, keepsFields else {
             throw Self.stop("the dataset or your rights to it were changed during the import")
         }
+        var found = found
+        found.importTerms = first.importTerms
         newest.withLock { if $0.describedAt < found.describedAt { $0 = found } }
     }
 

@@ -9,10 +9,13 @@ package protocol RecordSource: AnyObject {
     func next() throws(FileRefusal) -> (line: Int, outcome: RecordMapping.Outcome)?
     /// The file that the lines come from, if they come from one.
     var file: FileRecords? { get }
+    /// Nil if the records have no versions.
+    var versionColumn: VersionColumn? { get }
 }
 
 extension RecordSource {
     package var file: FileRecords? { nil }
+    package var versionColumn: VersionColumn? { nil }
 }
 
 extension FileRecords: RecordSource {
@@ -52,6 +55,9 @@ package final class Importer {
     private var writtenNow = 0
     private var rejects = RejectGroups()
     private var sample: [MappedRecord] = []
+    private var plan: ImportPlan = ImportPlan()
+    /// Is given all changes of a plan, in the order of the file. An error stops the plan.
+    package var takeChanges: ([RecordChange]) throws(FileError) -> Void = { _ in }
     private var savedAt = MonotonicTime.now()
     private var hasSaved: Bool = false
 
@@ -78,7 +84,8 @@ package final class Importer {
         self.progress = progress
         self.journal = journal
         self.tell = tell
-        sender = BatchSender(client: client, dataset: dataset, options)
+        sender = BatchSender(client: client, dataset: dataset, versions: rows.versionColumn, options)
+        if sender.readsMoreThanItWrites { rows.file?.keepWithheld() }
         held = HeldRecords(of: dataset)
     }
 
@@ -104,7 +111,7 @@ package final class Importer {
         if let failure { throw failure }
         return ImportSummary(
             progress: progress, milliseconds: MonotonicTime.now().milliseconds(since: begun), writtenNow: writtenNow,
-            rejects: rejects, sample: sample, duplicates: duplicates, removed: removed)
+            rejects: rejects, sample: sample, duplicates: duplicates, removed: removed, plan: plan)
     }
 
     /// A key that is stored with its line break stays as it is, or its record would get a twin with a space.
@@ -125,7 +132,7 @@ package final class Importer {
             var underWay = 0
             while true {
                 while underWay < options.concurrency, let batch = next() {
-                    guard !batch.records.isEmpty, !options.isDryRun else {
+                    guard !batch.records.isEmpty, !options.isDryRun || options.isPlan else {
                         take(
                             BatchOutcome(
                                 number: batch.number, lastLine: batch.lastLine, read: batch.read, rejects: batch.rejects
@@ -253,7 +260,7 @@ package final class Importer {
             switch row.outcome {
             case let .rejected(rejects): batch.rejects += rejects
             case let .record(record):
-                if options.isDryRun, let reject = dataset.foreseenReject(of: record) {
+                if options.isDryRun, !options.isPlan, let reject = dataset.foreseenReject(of: record) {
                     batch.rejects.append(reject)
                     continue
                 }
@@ -301,8 +308,13 @@ package final class Importer {
         progress.rejected += Set(outcome.rejects.map(\.line)).count
         progress.index = max(progress.index, outcome.index.rawValue)
         for reject in outcome.rejects { rejects.add(reject) }
-        guard !outcome.rejects.isEmpty, let journal else { return }
-        do throws(FileError) { try journal.write(outcome.rejects) } catch { fail(error) }
+        plan.unchanged += outcome.unchanged
+        if let time = outcome.changedAt { plan.changedAt = max(plan.changedAt ?? time, time) }
+        for change in outcome.changes { plan.add(change) }
+        do throws(FileError) {
+            if !outcome.changes.isEmpty { try takeChanges(outcome.changes) }
+            if !outcome.rejects.isEmpty { try journal?.write(outcome.rejects) }
+        } catch { fail(error) }
     }
 
     /// What is before a line that cannot be read is not done either.

@@ -13,21 +13,29 @@ package struct MirrorPlan: Sendable {
         /// The key as text; `0x` and hexadecimal digits if it is not UTF-8.
         package var text: String { String(validating: key, as: UTF8.self) ?? "0x" + Hex.encode(key) }
 
+        /// Its removal as a part of a plan.
+        package func change(in dataset: DatasetID) -> RecordChange {
+            RecordChange(kind: .removed, line: 0, operation: removal(from: dataset))
+        }
+
         func removal(from dataset: DatasetID) -> WriteOperation {
             WriteOperation(kind: .delete, dataset: dataset, key: key, condition: .modifiedAt(modifiedAt))
         }
     }
 
     package private(set) var surplus: [Surplus] = []
+    /// Records that the file lacks and that stay, since they were written after its download.
+    package private(set) var newer: [Surplus] = []
     /// Records that the dataset had.
     package private(set) var records = 0
 
     /// Scans the key of each record that the caller sees, and keeps those that the file lacks.
     ///
     /// - Parameter keys: of the file.
+    /// - Parameter download: its log index or else its time, as far as they are known.
     package init(
         of dataset: DatasetDescription, keeping keys: KeyHashes, by client: KhoClient, timeout: Duration,
-        context: RequestContext = RequestContext()
+        context: RequestContext = RequestContext(), after download: (index: LogIndex?, time: Int64?) = (nil, nil)
     )
         async throws(KhoError)
     {
@@ -39,7 +47,10 @@ package struct MirrorPlan: Sendable {
             guard !keys.contains(record.key) else { continue }
             // A caller that sees only part of a record may also see only some of the records.
             guard let modifiedAt = record.modifiedAt else { throw KhoError.invalid(Self.needsAll) }
-            surplus.append(Surplus(key: record.key, modifiedAt: modifiedAt))
+            let lacking = Surplus(key: record.key, modifiedAt: modifiedAt)
+            let isNewer =
+                download.index.map { modifiedAt > $0 } ?? (record.modifiedTime?.milliseconds ?? 0 >= download.time ?? .max)
+            if isNewer { newer.append(lacking) } else { surplus.append(lacking) }
         }
     }
 
@@ -52,9 +63,10 @@ package struct MirrorPlan: Sendable {
     ///
     /// - Parameter done: `ImportSummary.removed`. These are skipped, and counted in the result.
     /// - Parameter wrote: is told the log index of each batch.
+    /// - Parameter spared: is told each record that has changed.
     package func remove(
         from dataset: DatasetDescription, by client: KhoClient, timeout: Duration, after done: Int = 0,
-        wrote: (LogIndex) -> Void = { _ in }
+        wrote: (LogIndex) -> Void = { _ in }, spared: (Surplus) -> Void = { _ in }
     ) async throws(KhoError) -> Int {
         var removed = done
         var rest = surplus.dropFirst(done)
@@ -71,7 +83,7 @@ package struct MirrorPlan: Sendable {
                     guard case let .node(refusal) = error, refusal.code == .conflict, let index = refusal.operation,
                         index < part.count
                     else { throw error }
-                    part.remove(at: index)
+                    spared(part.remove(at: index))
                 }
             }
         }

@@ -1,3 +1,4 @@
+import Core
 import Inference
 import KhoClient
 import Tabular
@@ -19,6 +20,12 @@ package struct OpenedFile {
     package private(set) var cleared: [FieldDefinition] = []
     /// If the file may be an export: the first line with a text that only the hint `isExact` would keep as it is.
     package private(set) var shortenedLine: Int?
+    private var origin: Workbook.Origin?
+
+    /// The code of the dataset from which the file was exported, if it says so.
+    package var source: String? { records.versionColumn?.dataset ?? origin?.dataset }
+    /// When its export began, in milliseconds since 1970, if it says so.
+    package var exportTime: Int64? { origin?.time }
 
     /// Reads the whole file once to find out how it is written. With the hint `isExact` it reads only the beginning.
     ///
@@ -41,6 +48,10 @@ package struct OpenedFile {
                 keys = try OpenedFile(exact: TextBlocks(file), format, hints, for: dataset, isWhole: isWhole).readKeys()
             }
             return
+        }
+        var hints = hints
+        if hints.keyColumns.isEmpty, !dataset.keyParts.isEmpty, !SurveyedFile.hasKey(file, names: ColumnNames(dataset), hints) {
+            hints.keyColumns = dataset.keyParts.map(\.name)
         }
         let surveyed = try SurveyedFile(file, names: ColumnNames(dataset), hints, codeDigits: await codeDigits())
         try self.init(surveyed, for: dataset, isWhole: isWhole)
@@ -65,9 +76,42 @@ package struct OpenedFile {
         records = try surveyed.records(requiresAll: dataset.takesWholeRecords(isWhole))
         (assumptions, keys, lastLine) = (surveyed.assumptions, surveyed.keys, surveyed.lastLine)
         shortenedLine = surveyed.shortenedLine
+        origin = surveyed.origin
         let keeping = dataset.fieldsKept(isWhole: isWhole)
         kept = surveyed.missing.filter { keeping.contains($0.id) }
         cleared = surveyed.missing.filter { !keeping.contains($0.id) && dataset.schema.field($0.id) != nil }
+    }
+
+    /// Its column of versions, unless that is another dataset's.
+    package func versions(of dataset: DatasetDescription) -> VersionColumn? {
+        records.versionColumn.flatMap { $0.dataset == dataset.code ? $0 : nil }
+    }
+
+    /// Adds what the file decides to the options. Throws if its rows are to be compared with their records, and the
+    /// writer may not read these, or would reach its daily limit on the way.
+    package func prepare(_ options: inout ImportOptions, for dataset: DatasetDescription) throws(KhoError) {
+        options.fileKeys = keys
+        options.takesNames = !records.isExact && options.plannedWrite == nil
+        let hasVersions = versions(of: dataset) != nil
+        let read = dataset.schema.fields.filter { (hasVersions || !kept.contains($0)) && !dataset.writeOnly.contains($0.id) }
+        let hasReadOnly = dataset.importTerms?.readsMore == true && read.contains { !dataset.writable.contains($0.id) }
+        guard options.isPlan || !options.isDryRun && (hasVersions || hasReadOnly) else { return }
+        guard dataset.knowsItsRecords else {
+            throw .node(WireError(.denied, detail: "comparing the file with the records needs the action get or scan"))
+        }
+        guard let left = dataset.importTerms?.recordsLeft, let rows = keys?.count,
+            dataset.hasPersonalKey || read.contains(where: { $0.sensitivity >= .personal })
+        else { return }
+        // A scan for a personal key counts as a question too, and so does each batch that is written.
+        let each = dataset.hasPersonalKey && !dataset.actions.contains(.get) ? 2 : 1
+        let needed = rows * each + (rows + options.batchRecords - 1) / options.batchRecords
+        guard needed > left else { return }
+        var error = WireError.limitReached
+        error.detail = """
+            comparing this file takes \(needed) records of the daily limit, and \(left) records are left; none was used; \
+            keep only the changed rows in the file, or try tomorrow
+            """
+        throw .node(error)
     }
 
     /// Reads all records. One that is rejected gives no key.

@@ -11,6 +11,7 @@ struct RecordOperations: Sendable {
     private let isWhole: Bool
     /// The fields that keep their values unless a record names them.
     private let keptFields: FieldMask
+    private let onlyUpdates: Bool
     private let options: ReadOptions
     private let plannedWrite: (@Sendable (MappedRecord) -> WriteOperation)?
 
@@ -20,16 +21,24 @@ struct RecordOperations: Sendable {
         isWhole = options.isWhole
         keptFields = FieldMask(dataset.fieldsKept(isWhole: options.isWhole))
         plannedWrite = options.plannedWrite
+        onlyUpdates = dataset.actions.contains(.write) && !dataset.writesWhole && dataset.knowsItsRecords
         self.options = ReadOptions(fields: [], context: options.context, deadline: options.timeout)
     }
 
     func operations(_ records: ArraySlice<MappedRecord>) async throws(KhoError) -> [WriteOperation] {
         if let plannedWrite { return records.map(plannedWrite) }
-        let partial = records.filter { !kept($0).isEmpty }.map(\.key)
+        // A writer may name every field that it knows of, and still not all.
+        let partial = records.filter { $0.planned == nil && (!kept($0).isEmpty || onlyUpdates) }.map(\.key)
         let existing = partial.isEmpty ? [] : try await existing(among: partial)
         let incomplete = Set(partial)
         return records.map { record in
             var fields = record.values.map { WriteOperation.Field($0.0, $0.1) }
+            if let planned = record.planned {
+                var operation = WriteOperation(
+                    kind: planned.kind, dataset: dataset.id, key: record.key, condition: planned.condition, fields: fields)
+                operation.shownDigest = planned.shownDigest
+                return operation
+            }
             guard existing.contains(record.key) else {
                 return WriteOperation(
                     kind: .put, dataset: dataset.id, key: record.key,
@@ -55,23 +64,28 @@ struct RecordOperations: Sendable {
 
     /// The keys whose records exist and are visible to the caller.
     func existing(among keys: [[UInt8]]) async throws(KhoError) -> Set<[UInt8]> {
+        Set(try await records(keys, fields: []).compactMap { $0?.key })
+    }
+
+    /// The record of each key, if it is visible to the caller.
+    ///
+    /// - Parameter fields: nil for all.
+    func records(_ keys: [[UInt8]], fields: [FieldID]?) async throws(KhoError) -> [Record?] {
         if dataset.actions.isDisjoint(with: [.get, .scan]), let pause = dataset.pause(of: [.get, .scan]) {
             throw .node(pause)
         }
-        if dataset.actions.contains(.get) {
-            let found = try await client.multiGet(keys, from: dataset.id, options).value
-            return Set(zip(keys, found).filter { $0.1 != nil }.map(\.0))
-        }
+        let options = ReadOptions(fields: fields, context: options.context, deadline: options.deadline)
+        if dataset.actions.contains(.get) { return try await client.multiGet(keys, from: dataset.id, options).value }
         // A caller that may scan but not get asks for ranges of one key.
-        var existing: Set<[UInt8]> = []
+        var found: [[UInt8]: Record] = [:]
         for part in stride(from: 0, to: keys.count, by: 64).map({ keys[$0..<min($0 + 64, keys.count)] }) {
-            let answers = await withTaskGroup(of: Result<[UInt8]?, KhoError>.self) { group in
+            let answers = await withTaskGroup(of: Result<Record?, KhoError>.self) { group in
                 for key in part {
                     group.addTask {
                         do throws(KhoError) {
                             let range = Selection(from: key, to: key + [0])
-                            for try await _ in client.scan(dataset.id, range, limit: 1, options) {
-                                return .success(key)
+                            for try await record in client.scan(dataset.id, range, limit: 1, options) {
+                                return .success(record)
                             }
                             return .success(nil)
                         } catch { return .failure(error) }
@@ -79,9 +93,9 @@ struct RecordOperations: Sendable {
                 }
                 return await group.reduce(into: []) { $0.append($1) }
             }
-            for answer in answers { if let key = try answer.get() { existing.insert(key) } }
+            for answer in answers { if let record = try answer.get() { found[record.key] = record } }
         }
-        return existing
+        return keys.map { found[$0] }
     }
 }
 
@@ -89,6 +103,13 @@ extension DatasetDescription {
     /// Whether the caller can ask which records there are. One that cannot writes whole ones, which a pause must not
     /// bring about: that would clear the fields that a file leaves out.
     package var knowsItsRecords: Bool { !actions.isDisjoint(with: [.get, .scan]) || pause(of: [.get, .scan]) != nil }
+
+    /// One record with all that the caller sees of it, by whichever action it has.
+    package func record(_ key: [UInt8], by client: KhoClient, context: RequestContext) async throws(KhoError) -> Record? {
+        var options = ImportOptions()
+        options.context = context
+        return try await RecordOperations(client: client, dataset: self, options).records([key], fields: nil)[0]
+    }
 
     /// What a node would answer to the record, where the description tells. A dataset that has an order has a usable
     /// index, and so no record with a long key yet.

@@ -16,6 +16,11 @@ extension AccessPlan {
         replaces(limitedGrants(for: action), action, fields, andKeys: andKeys) { $0.recordsADay == nil }
     }
 
+    /// The same for any choice among the grants.
+    package func answers(_ action: Actions, about fields: FieldMask, andKeys: Bool, by isChosen: (Grant) -> Bool) -> Bool {
+        replaces(limitedGrants(for: action), action, fields, andKeys: andKeys, by: isChosen)
+    }
+
     /// The end of the pause without which a read of these fields would not have met its daily limit: a paused agreement
     /// with a higher limit or none shows the same. It looks at no record, or the refusal would tell of that.
     package func endOfPause(atLimitOf action: Actions, asked: FieldMask) -> LogTime? {

@@ -287,6 +287,9 @@ package final class AccessPlan: Sendable {
     /// Whether the principal is a system of the dataset's owner.
     package var isOwner: Bool { grants.contains { $0.source == .owner } }
 
+    /// The action by which the principal reads a record whose key it has.
+    package var lookup: Actions { actions.contains(.get) ? .get : .scan }
+
     /// One GET was answered.
     @inline(__always)
     package func countGet(isFound: Bool) {

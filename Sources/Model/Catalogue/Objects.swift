@@ -127,9 +127,10 @@ package struct Dataset: Equatable, Sendable {
     package indirect enum Told: Equatable, Sendable { case about(AboutDataset) }
     indirect enum Kept: Equatable, Sendable { case care(Care) }
 
-    /// What stewardship adds to a dataset. Only `listed` is in its document.
+    /// What few datasets have. Only `listed` and `keyParts` are in the document.
     struct Care: Equatable, Sendable {
         var listed = false
+        var keyParts: [FieldID] = []
         var reviewed: Stamp?
         var confirmed: Stamp?
         var pauses = Pauses()

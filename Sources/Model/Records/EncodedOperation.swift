@@ -8,8 +8,7 @@ package struct EncodedOperation {
     package let dataset: DatasetID
     package let key: Range<Int>
     package let condition: WriteCondition
-    /// See `WriteOperation.noErasureAfter`.
-    package let noErasureAfter: LogIndex?
+    private let operand: UInt64?
     /// For each field: id u16, kind u8, length i32, content.
     let fields: Range<Int>
     /// Whether all of its strings are known to be storable without Unicode's tables (`TextRules.isPlain`).
@@ -17,6 +16,11 @@ package struct EncodedOperation {
 
     /// All of its bytes. Kind, dataset and the key's length come before the key.
     package var range: Range<Int> { key.lowerBound - 7..<fields.upperBound }
+
+    /// See `WriteOperation.noErasureAfter`.
+    package var noErasureAfter: LogIndex? { operand.flatMap { condition == .absent ? LogIndex($0) : nil } }
+    /// See `WriteOperation.shownDigest`.
+    package var shownDigest: UInt64? { operand.flatMap { condition == .none ? $0 : nil } }
 
     /// See `WriteOperation.concernsErasure`.
     package var concernsErasure: Bool { isErasure || noErasureAfter != nil }
@@ -56,9 +60,9 @@ package struct EncodedOperation {
         dataset = DatasetID(rawValue: try reader.readUInt32())
         let keyBytes = try reader.readSpan16(max: Limits.recordKeyBytes).byteCount
         key = reader.position - keyBytes..<reader.position
-        var index: LogIndex?
-        condition = try WriteCondition(from: &reader, noErasureAfter: &index)
-        noErasureAfter = index
+        var operand: UInt64?
+        condition = try WriteCondition(from: &reader, operand: &operand)
+        self.operand = operand
         let count = try reader.readUInt16()
         let start = reader.position
         var isPlain = true

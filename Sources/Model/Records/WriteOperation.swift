@@ -10,19 +10,20 @@ public enum WriteCondition: Equatable, Sendable {
 
     @inline(__always)
     package init(from reader: inout ByteReader) throws(DecodingError) {
-        var index: LogIndex?
-        try self.init(from: &reader, noErasureAfter: &index)
+        var operand: UInt64?
+        try self.init(from: &reader, operand: &operand)
     }
 
-    /// - Parameter noErasureAfter: set if the condition has `WriteOperation.noErasureAfter`.
+    /// - Parameter operand: set to `WriteOperation.noErasureAfter` with `absent`, or to its `shownDigest` with `none`.
     @inline(__always)
-    init(from reader: inout ByteReader, noErasureAfter: inout LogIndex?) throws(DecodingError) {
+    init(from reader: inout ByteReader, operand: inout UInt64?) throws(DecodingError) {
         switch try reader.readUInt8() {
         case 0: self = .none
         case 1: self = .absent
         case 2: self = .present
         case 3: self = .modifiedAt(LogIndex(try reader.readUInt64()))
-        case 4: (self, noErasureAfter) = (.absent, LogIndex(try reader.readUInt64()))
+        case 4: (self, operand) = (.absent, try reader.readUInt64())
+        case 5: (self, operand) = (.none, try reader.readUInt64())
         default: throw .invalid(at: reader.position - 1, "unknown condition of a write")
         }
     }
@@ -54,6 +55,9 @@ public struct WriteOperation: Equatable, Sendable {
     private var isMarked: Bool = false
     /// With the condition `absent`: the write is refused if any record of the dataset was erased after this index.
     package var noErasureAfter: LogIndex?
+    /// With the condition `none`, from level 6 on: the write is refused unless the writer sees the record, and the
+    /// values that it replaces have this `ShownDigest`.
+    package var shownDigest: UInt64?
 
     /// Whether it is a deletion that was made by `erasure(of:in:if:)`.
     public var isErasure: Bool { isMarked && kind == .delete }
@@ -96,15 +100,17 @@ public struct WriteOperation: Equatable, Sendable {
     }
 
     // Layout, the same in the protocol: kind u8, dataset u32, key string16, condition u8 (0 none, 1 absent, 2 present,
-    // 3 modified at, 4 absent and no erasure after) and u64 for the last two, count u16, then each field:
-    // id u16, kind u8 (0 for null), length i32, content.
+    // 3 modified at, 4 absent and no erasure after, 5 shown digest) and u64 for the last three, count u16, then each
+    // field: id u16, kind u8 (0 for null), length i32, content.
 
     package func encode(into out: inout ByteWriter) {
         out.write(isErasure ? Kind.erasure : kind.rawValue)
         out.write(dataset.rawValue)
         out.write16(key)
         switch condition {
-        case .none: out.write(UInt8(0))
+        case .none:
+            out.write(UInt8(shownDigest == nil ? 0 : 5))
+            if let shownDigest { out.write(shownDigest) }
         case .absent:
             out.write(UInt8(noErasureAfter == nil ? 1 : 4))
             if let noErasureAfter { out.write(noErasureAfter.rawValue) }
@@ -127,14 +133,15 @@ public struct WriteOperation: Equatable, Sendable {
         guard let kind = Kind(encoded: number) else { throw .invalid(at: start, "unknown kind of write") }
         let dataset = DatasetID(try reader.readUInt32())
         let key = try reader.copiedBytes16(max: Limits.recordKeyBytes)
-        var index: LogIndex?
-        let condition = try WriteCondition(from: &reader, noErasureAfter: &index)
+        var operand: UInt64?
+        let condition = try WriteCondition(from: &reader, operand: &operand)
         let count = try reader.readCount16(minimumSize: 7)
         var fields: [Field] = []
         fields.reserveCapacity(count)
         for _ in 0..<count { fields.append(try Field(from: &reader)) }
         self.init(kind: kind, dataset: dataset, key: key, condition: condition, fields: fields)
-        (isMarked, noErasureAfter) = (number == Kind.erasure, index)
+        isMarked = number == Kind.erasure
+        if condition == .none { shownDigest = operand } else { noErasureAfter = operand.map { LogIndex($0) } }
     }
 }
 

@@ -9,6 +9,8 @@ package struct Describe: WireMessage {
     package var code: String
     /// Of all of them, those with a larger number.
     package var after: DatasetID
+    /// Asks for the one dataset's `ImportTerms`, by a further byte 1. Nodes up to release 0.6.0 ignore it.
+    package var isForImport: Bool = false
 
     package init(preamble: RequestPreamble, code: String = "", after: DatasetID = DatasetID(0)) {
         self.preamble = preamble
@@ -22,12 +24,14 @@ package struct Describe: WireMessage {
         preamble.encode(into: &out)
         out.write16(code)
         out.write(after.rawValue)
+        if isForImport { out.write(true) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
         preamble = try RequestPreamble(from: &reader)
         code = try reader.readString16(max: Limits.nameBytes)
         after = DatasetID(try reader.readUInt32())
+        if !reader.isAtEnd { isForImport = try reader.readUInt8() == 1 }
     }
 }
 
@@ -78,6 +82,8 @@ public struct DatasetDescription: Equatable, Sendable {
     package var hasPersonalKey: Bool = false
     /// What `fold()` means in its queries. Equality ignores it, since no field and no right depends on it.
     package var folding: Folding = .one
+    /// Nil unless they were asked for. Equality ignores them.
+    package var importTerms: ImportTerms?
     /// Told behind the datasets too, and unknown of a node of release 0.1.0.
     public var summary: DatasetSummary?
     /// The policy index of the answer that it came in, for `WriteOptions.describedAt`. Equality ignores it.
@@ -172,7 +178,8 @@ extension Description {
         let paused = datasets.flatMap { dataset in dataset.pausedRights.map { (dataset.id, $0) } }
         let personal: [DatasetDescription] = datasets.filter(\.hasPersonalKey)
         let refolded: [DatasetDescription] = datasets.filter { $0.folding == .two }
-        let saysMore: Bool = !personal.isEmpty || !refolded.isEmpty
+        let terms = datasets.count == 1 ? datasets[0].importTerms : nil
+        let saysMore: Bool = !personal.isEmpty || !refolded.isEmpty || terms != nil
         guard !partial.isEmpty || !summed.isEmpty || !titled.isEmpty || !paused.isEmpty || saysMore else {
             return
         }
@@ -206,9 +213,10 @@ extension Description {
         guard saysMore else { return }
         out.write(UInt16(personal.count))
         for dataset in personal { out.write(dataset.id.rawValue) }
-        guard !refolded.isEmpty else { return }
+        guard !refolded.isEmpty || terms != nil else { return }
         out.write(UInt16(refolded.count))
         for dataset in refolded { out.write(dataset.id.rawValue) }
+        terms?.encode(into: &out)
     }
 
     fileprivate mutating func readRest(_ reader: inout ByteReader) throws(DecodingError) {
@@ -242,6 +250,7 @@ extension Description {
         for _ in 0..<(try reader.readCount16(minimumSize: 4)) {
             if let place = place(DatasetID(try reader.readUInt32())) { datasets[place].folding = .two }
         }
+        if datasets.count == 1, !reader.isAtEnd { datasets[0].importTerms = try ImportTerms(from: &reader) }
         if datasets.isEmpty, !reader.isAtEnd { lapse = AgreementLapse(rawValue: try reader.readUInt8()) }
     }
 }

@@ -18,9 +18,11 @@ package struct Write: WireMessage {
     package var describedAt = LogIndex(0)
     /// Asks the node to leave out the operations of a BATCH that change no value. A refusal then names no operation.
     package var skipsUnchanged: Bool = false
+    /// The writer has itself left out unchanged rows of its file, which an undo must know.
+    package var omitsRows: Bool = false
 
-    /// The bit of `skipsUnchanged` in the options.
-    static let skipUnchangedBit: UInt8 = 1
+    /// The bits of `skipsUnchanged` and `omitsRows` in the options.
+    static let skipUnchangedBit: UInt8 = 1, omitsRowsBit: UInt8 = 2
 
     /// A batch.
     package init(batch operations: [WriteOperation], preamble: RequestPreamble, session: SessionID, sequence: UInt64) {
@@ -54,8 +56,9 @@ package struct Write: WireMessage {
         out.write(sequence)
         out.write(UInt16(operations.count))
         for operation in operations { operation.encode(into: &out) }
-        if describedAt != LogIndex(0) || skipsUnchanged { out.write(describedAt.rawValue) }
-        if skipsUnchanged { out.write(Self.skipUnchangedBit) }
+        let options = (skipsUnchanged ? Self.skipUnchangedBit : 0) | (omitsRows ? Self.omitsRowsBit : 0)
+        if describedAt != LogIndex(0) || options != 0 { out.write(describedAt.rawValue) }
+        if options != 0 { out.write(options) }
     }
 
     /// As a BATCH; `init(opcode:from:)` takes the frame's opcode.
@@ -78,7 +81,9 @@ package struct Write: WireMessage {
         }
         guard reader.remaining >= 8 else { return }
         describedAt = LogIndex(try reader.readUInt64())
-        if opcode == .batch, reader.remaining > 0 { skipsUnchanged = try reader.readUInt8() & Self.skipUnchangedBit != 0 }
+        let options = opcode == .batch && reader.remaining > 0 ? try reader.readUInt8() : 0
+        skipsUnchanged = options & Self.skipUnchangedBit != 0
+        omitsRows = options & Self.omitsRowsBit != 0
     }
 }
 

@@ -16,6 +16,8 @@ package struct WriteBody: ~Escapable {
     package let describedAt: LogIndex
     /// See `Write.skipsUnchanged`.
     package let skipsUnchanged: Bool
+    /// See `Write.omitsRows`.
+    package let omitsRows: Bool
 
     /// Throws where `Write` does. Allocates the array of operations.
     @_lifetime(copy body)
@@ -37,7 +39,9 @@ package struct WriteBody: ~Escapable {
         let end = offset + reader.position
         let hasOptions = opcode == .batch && reader.remaining > 8
         describedAt = LogIndex(reader.remaining >= 8 ? try reader.readUInt64() : 0)
-        skipsUnchanged = hasOptions ? try reader.readUInt8() & Write.skipUnchangedBit != 0 : false
+        let options = hasOptions ? try reader.readUInt8() : 0
+        skipsUnchanged = options & Write.skipUnchangedBit != 0
+        omitsRows = options & Write.omitsRowsBit != 0
         self.operations = operations
         bytes = body.extracting(offset..<end)
     }

@@ -36,8 +36,13 @@ package struct Mirroring {
                 remedy: "kho delete \(dataset.code) --all, if that is meant")
         }
         do throws(KhoError) {
-            plan = try await MirrorPlan(of: dataset, keeping: keys, by: client, timeout: timeout)
+            let index = input.versions(of: dataset)?.index
+            plan = try await MirrorPlan(of: dataset, keeping: keys, by: client, timeout: timeout, after: (index, nil))
         } catch { throw CommandError(error) }
+        if !plan.newer.isEmpty {
+            let count = HumanText.grouped(plan.newer.count)
+            StandardStreams.note("records that the file lacks and that stay, being newer than its download: \(count)")
+        }
         let count = plan.surplus.count
         guard count > 0 else { return }
         let (records, total) = (HumanText.grouped(count), HumanText.grouped(plan.records))
@@ -73,9 +78,7 @@ package struct Mirroring {
             return 0
         }
         do throws(KhoError) {
-            let removed = try await plan.remove(from: dataset, by: client, timeout: timeout, after: summary.removed) {
-                summary.progress.noteWrite(at: $0)
-            }
+            let removed = try await plan.remove(from: dataset, by: client, timeout: timeout, after: summary.removed, wrote: { summary.progress.noteWrite(at: $0) })
             if removed < plan.surplus.count {
                 StandardStreams.note(
                     "\(HumanText.grouped(plan.surplus.count - removed)) records stay, since they changed meanwhile")

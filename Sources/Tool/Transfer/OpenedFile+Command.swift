@@ -39,6 +39,15 @@ extension OpenedFile {
         }
     }
 
+    /// Warns of a workbook that was downloaded from another dataset, or with other rights.
+    package func warnOfSource(for dataset: DatasetDescription) {
+        if let source, source != dataset.code {
+            StandardStreams.warn("the workbook was exported from dataset \(source), not from \(dataset.code)")
+        } else if let column = records.versionColumn, column.keyTag != dataset.versionKey?.tag {
+            StandardStreams.warn("the workbook was downloaded with other rights, so each row that differs is a conflict")
+        }
+    }
+
     /// What becomes of the fields that the file does not name.
     private func missingFields(isWhole: Bool) -> String? {
         func fields(_ count: Int) -> String { count == 1 ? "1 field is" : "\(count) fields are" }

@@ -22,7 +22,7 @@ import Testing
         for _ in 0..<3 { texts = [[]] + texts.flatMap { text in "a~-".utf8.map { text + [$0] } } }
         texts.removeFirst()
         var keys: Set<[UInt8]> = []
-        for a in texts { for b in texts { for c in texts { keys.insert(JoinedKey.joined([a, b, c])) } } }
+        for a in texts { for b in texts { for c in texts { keys.insert(KeyJoining.joined([a, b, c])) } } }
         #expect(keys.count == 39 * 39 * 39)
     }
 
@@ -52,14 +52,14 @@ import Testing
     @Test(arguments: [(["xa", "ten"], "07687~a~~-b"), (["ten", "xa"], "~~-a~07687")])
     func aPartThatIsShorterThanTheStoredOnesIsRefused(_ columns: [String], _ stored: String) throws {
         var (hints, digits) = (ReadingHints(), CodeDigits())
-        (hints.keyColumns, digits.parts) = (columns, CodeDigits.partLengths([Array(stored.utf8)]))
+        (hints.keyColumns, digits.parts) = (columns, KeyDigits(of: [Array(stored.utf8)]).parts)
         #expect(digits.parts == columns.map { $0 == "xa" ? 5 : 0 })
         let file = InputFile(Array("xa,ten\n7687,a\n".utf8), name: "f")
         #expect(throws: FileRefusal.self) { try SurveyedFile(file, names: SmallFile.names, hints, codeDigits: digits) }
         hints.digits.columns["xa"] = 5
         let keys = try SurveyedFile(file, names: SmallFile.names, hints, codeDigits: digits).keys
         #expect(keys.contains((columns[0] == "xa" ? "07687~a" : "a~07687").utf8))
-        #expect(CodeDigits.partLengths([Array("10~2026".utf8)]) == [0, 0])
+        #expect(KeyDigits(of: [Array("10~2026".utf8)]).parts == [0, 0])
     }
 
     @Test func aWorkbookGivesTheSameKeys() throws {

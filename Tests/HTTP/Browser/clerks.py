@@ -4,6 +4,7 @@
 # The provider fails with authlib 1.10.
 # pip: oidc-provider-mock==0.3.4 authlib==1.6.12 openpyxl==3.1.5
 
+import itertools
 import subprocess
 from pathlib import Path
 
@@ -13,6 +14,7 @@ from office.repository import day, prepare
 from office.sign_on import SignOn
 from rig import Rig, check, wait_until
 
+NUMBERS = itertools.count(90_000, 500)
 TERMS = "kind: agreement, dataset: ho, purpose: Dự toán, until: " + "-".join(reversed(day(9).split("/")))
 CATALOGUE = f"""
 - {{kind: principal, agency: owner, code: dau-moi, steward: true, clerk: true, identities: {{sso: owner}}}}
@@ -47,6 +49,12 @@ def download(rig: Rig, person: Person, selector: str) -> Path:
     return next(folder.glob("*.xlsx"))
 
 
+def check_first_rows(person: Person) -> None:
+    """A browser on a screen of 1366 by 768 pixels shows about 630 of a page."""
+    third = person.browser.find("tbody tr:nth-child(3)").rect
+    check(f"the third row ends at {third['y'] + third['height']:.0f} px", third["y"] + third["height"] <= 630)
+
+
 def read(rig: Rig, clerk: Person) -> None:
     """From an agreement to a search, a record and a workbook."""
     clerk.look("agreement")
@@ -55,6 +63,7 @@ def read(rig: Rig, clerk: Person) -> None:
     clerk.look("purpose")
     clerk.enter("#purpose", "Lập dự toán")
     clerk.look("table")
+    check_first_rows(clerk)
     clerk.enter('.bars button[value$="tan-yen"]')
     sheet = openpyxl.load_workbook(download(rig, clerk, ".downloads button")).active
     check("the workbook has the commune's rows", sheet.max_row - 1, 412)
@@ -65,6 +74,8 @@ def read(rig: Rig, clerk: Person) -> None:
     check("a search finds its record", clerk.browser.texts("tbody th"), ["024000001203"])
     clerk.enter("tbody button")
     clerk.look("record")
+    clerk.enter('.screen button[value*="1203"]')
+    check("the record leads back to the search", clerk.browser.texts("tbody th"), ["024000001203"])
 
 
 def upload(owner: Person, file: Path, *, deletes: bool = False) -> None:
@@ -78,7 +89,7 @@ def upload(owner: Person, file: Path, *, deletes: bool = False) -> None:
 
 
 def update(rig: Rig, owner: Person) -> None:
-    """Edits the workbook, first with two bad rows, and then without its last one."""
+    """Edits the workbook, first with two bad rows, and then without one."""
     owner.look("dataset")
     owner.follow("/records.xlsx")
     owner.type("#purpose", "Rà soát")
@@ -88,7 +99,12 @@ def update(rig: Rig, owner: Person) -> None:
     owner.look("update")
     book = openpyxl.load_workbook(file)
     sheet = book.active
-    sheet["B2"], sheet["C3"], sheet["E4"], sheet["F1"], sheet["F2"] = "Tên mới", "sai", "nhiều", "Ghi chú", "x"
+    name = f"{sheet['B2'].value} mới"
+    sheet["B2"], sheet["C3"], sheet["E4"], sheet["G1"], sheet["G2"] = name, "sai", "nhiều", "Ghi chú", "x"
+    sheet["B6"] = "Của tôi"
+    sheet.append([f"024{next(NUMBERS):09}", "Người mới", "Việt Yên"])
+    theirs = f"cccd,capital\n024000000004,{next(NUMBERS)}\n024000000005,{next(NUMBERS)}\n"
+    rig.kho("import", "ho", "-f", "-", "--context", "of-owner", stdin=theirs)
     book.save(file)
     upload(owner, file)
     owner.look("question")
@@ -99,15 +115,35 @@ def update(rig: Rig, owner: Person) -> None:
     owner.look("result")
     rejects = openpyxl.load_workbook(download(rig, owner, 'a[href*="rejects"]')).active
     check("the rejects name their rows", [row[:2] for row in rejects.values][2:], [(3, "Xã"), (4, "Vốn")])
-    check("the correction is stored", "Tên mới" in rig.kho("get", "ho", "024000000000", "--context", "of-owner"))
+    check("the correction is stored", name in rig.kho("get", "ho", "024000000000", "--context", "of-owner"))
     sheet["C3"], sheet["E4"] = "viet-yen", None
-    sheet.delete_cols(6)
-    sheet.delete_rows(sheet.max_row)
+    sheet.delete_cols(7)
+    sheet.delete_rows(sheet.max_row - 1)
     book.save(file)
     upload(owner, file, deletes=True)
     owner.look("deletions")
     owner.enter("#deletions", "1")
     check("one record is deleted", owner.browser.texts("dd")[-2:], ["0", "1"])
+
+
+def correct(owner: Person) -> None:
+    """Changes one record in its form."""
+    owner.follow("/records")
+    owner.enter("#purpose", "Đính chính")
+    owner.look("own-table")
+    check_first_rows(owner)
+    owner.enter("#q", "chu ho 1204")
+    owner.enter("tbody button")
+    owner.look("own-record")
+    owner.enter(".buttons button")
+    owner.enter("#f4", "nhiều")
+    owner.look("form")
+    owner.enter("#f4", str(next(NUMBERS)))
+    owner.look("form-check")
+    owner.press("commit")
+    owner.look("form-result")
+    owner.enter(".buttons button")
+    check("the result leads back to the search", owner.browser.texts("tbody th"), ["024000001204"])
 
 
 def be_refused(rig: Rig, owner: Person) -> None:
@@ -165,6 +201,7 @@ def main(rig: Rig) -> None:
         person.look("limit")
         sign_on.sign_in(person, "owner", f"{home}/datasets/ho")
         update(rig, person)
+        correct(person)
         be_refused(rig, person)
         extend(person, last)
     log = [line for line in (rig.folder / "sso-access.log").read_text().splitlines() if "/ho/record" in line]

@@ -57,7 +57,7 @@ struct OpenForm: Sendable {
         }
         if let link = attribute("href") { return try await person.open(link) }
         let target = try #require(attribute("formaction"))
-        let fields = answers.prefix(3) + [("query", attribute("value") ?? "")]
+        let fields = answers.filter { ["purpose", "case"].contains($0.0) } + [("query", attribute("value") ?? "")]
         return OpenForm(person: person, path: target, page: try await person.post(target, Array(fields)))
     }
 

@@ -44,6 +44,7 @@ struct Person: Sendable {
         head.append("Content-Length: \(bytes.count)")
         let request = ByteBuffer(bytes: Array((head.joined(separator: "\r\n") + "\r\n\r\n").utf8) + bytes)
         let connection = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
+            .channelOption(.allowRemoteHalfClosure, value: true)
             .connect(host: "127.0.0.1", port: port) { channel in
                 channel.eventLoop.makeCompletedFuture {
                     try NIOAsyncChannel<ByteBuffer, ByteBuffer>(wrappingChannelSynchronously: channel)

@@ -34,30 +34,46 @@ import Testing
         let form = try await clerk.open("/en/datasets/ho").follow("Download for Excel")
         let workbook = try await form.press("open", ["purpose": ["Rà soát"]]).page.body
         let result = try await clerk.upload(workbook, to: "ho", others: "delete").commit()
-        #expect(["Written", "Rejected", "Deleted"].map(result.fact) == ["\(before.count)", "0", "0"])
-        #expect(result.fact("Of these, unchanged") == "\(before.count)")
-        #expect(try await stored().mapValues { $0.dropLast() } == before.mapValues { $0.dropLast() })
+        #expect(["Written", "Rejected", "Deleted"].map(result.fact) == ["0", "0", "0"])
+        #expect(result.fact("Unchanged") == "\(before.count)")
+        #expect(try await stored() == before)
     }
 
-    @Test func aWorkbookThatIsOlderThanAColleaguesChangeIsWarnedOf() async throws {
-        let workbook = try await clerk.get("/en/datasets/xa/records.xlsx").body
-        let early = try await clerk.upload(workbook, to: "xa")
-        #expect(!early.text.contains("undo a colleague"))
-        try await clerk.upload(workbook, to: "xa").commit()
-        let again = try await early.press("commit")
-        #expect(again.text.contains("nothing was written") && again.text.contains("undo a colleague"))
-        #expect(try await again.commit().fact("Rejected") == "0")
-        #expect(try await clerk.upload(workbook, to: "xa").text.contains("undo a colleague"))
+    /// A workbook as release 0.6.0 gave it to clerks.
+    private func withoutVersions(_ dataset: String) throws -> [UInt8] {
+        let path = "\(office.cluster.folder)/\(SystemRandom.uint64()).xlsx"
+        try office.cluster.command(["export", dataset, "-f", path], as: "owner")
+        return try FileAccess.bytes(path)
     }
 
-    @Test func aChangeInTheSecondOfTheDownloadIsWarnedOf() async throws {
-        // Begins with a new second, so that download and change share it. The warning is due in any case.
-        try await Task.sleep(for: .milliseconds(1_000 - WallClock.now() % 1_000))
-        let workbook = try await clerk.get("/en/datasets/xa/records.xlsx").body
-        try office.load("xa", ["key,name", "yen-the,Yên Thế mới"])
-        let check = try await clerk.upload(workbook, to: "xa")
-        #expect(check.text.contains("undo a colleague"))
-        try await check.commit()
+    @Test func aWorkbookWithoutVersionsIsWarnedOfAfterAChangeOrDeletion() async throws {
+        try office.load("xa", ["key,name", "cu,Cũ"])
+        let workbook = try withoutVersions("xa")
+        #expect(try await !clerk.upload(workbook, to: "xa").text.contains("undo a colleague"))
+        try office.cluster.command(["delete", "xa", "cu", "--yes"], as: "owner")
+        let back = try await clerk.upload(workbook, to: "xa")
+        #expect(back.text.contains("undo a colleague") && back.rows("sample").map { $0[0] } == ["cu Row 2"])
+        try office.load("xa", ["key,name", "cu,Mới", "sau,Sau"])
+        let check = try await clerk.upload(workbook, to: "xa", others: "delete")
+        #expect(check.text.contains("undo a colleague's work") && check.text.contains("not deleted:sau"))
+        let result = try await check.commit()
+        #expect(["Written", "Deleted"].map(result.fact) == ["1", "0"])
+    }
+
+    @Test func aWorkbookOfAnotherListIsRefusedIfThatIsMoreRestricted() async throws {
+        try office.apply(
+            """
+            {kind: dataset, code: ngheo, owner: owner, class: sharedOnRequest,
+             fields: [{name: name, title: Tên, kind: string, sensitivity: personal}]}
+            """)
+        try office.load("ngheo", ["key,name", "N1,Người Mẫu"])
+        let savedAsCSV = try await EditedSheet(of: "ngheo", by: clerk).csv
+        for sent in [try withoutVersions("ngheo"), savedAsCSV] {
+            let page = try await clerk.upload(sent, to: "xa")
+            #expect(page.text.contains("more restricted") && !page.has(button: "commit"))
+        }
+        let page = try await clerk.upload(try await EditedSheet(of: "xa", by: clerk).csv, to: "ngheo")
+        #expect(page.text.contains("from another list") && page.fact("New") == page.fact("Rows in the file"))
     }
 
     /// The same pages in this process, where a test can take all slots.
@@ -75,38 +91,18 @@ import Testing
         return (service, Person(port: ports[0], token: try office.token("owner")), try #require(slots))
     }
 
-    @Test func theSecondOfTwoWorkbooksWhoseTurnsComeTogetherIsWarnedOf() async throws {
+    @Test func aChangeWhileTheImportWaitsForItsTurnStaysAndIsNamed() async throws {
         let (service, person, slots) = try await localPages()
-        let first = try await person.get("/en/datasets/xa/records.xlsx").body
-        try office.load("xa", ["key,name", "yen-the,Yên Thế mới"])
-        let second = try await person.get("/en/datasets/xa/records.xlsx").body
-        let checks = [try await person.upload(first, to: "xa"), try await person.upload(second, to: "xa")]
-        for _ in 0..<Limits.webUploadsInWork { await slots.take() }
-        var path = ""
-        for check in checks { path = try #require(try await check.press("commit").page.header("Location")) }
-        for _ in 0..<Limits.webUploadsInWork { slots.giveBack() }
-
-        var again = try await person.open(path)
-        while again.page.header("Refresh") != nil { again = try await person.open(path) }
-        #expect(again.text.contains("nothing was written") && again.text.contains("undo a colleague"))
-        #expect(try await stored("xa")["yen-the"]?.first == "Yên Thế")
-        await service.stop()
-    }
-
-    @Test func aChangeWhileTheImportWaitsForItsTurnIsWarnedOf() async throws {
-        let (service, person, slots) = try await localPages()
-        let check = try await person.upload(try await person.get("/en/datasets/xa/records.xlsx").body, to: "xa")
+        let check = try await person.upload(file("key,name", "yen-the,Sai"), to: "xa")
         for _ in 0..<Limits.webUploadsInWork { await slots.take() }
         let path = try #require(try await check.press("commit").page.header("Location"))
         try office.load("xa", ["key,name", "yen-the,Yên Thế mới"])
         slots.giveBack()
 
-        var again = try await person.open(path)
-        while again.page.header("Refresh") != nil { again = try await person.open(path) }
-        #expect(again.text.contains("nothing was written") && again.text.contains("undo a colleague"))
+        var result = try await person.open(path)
+        while result.page.header("Refresh") != nil { result = try await person.open(path) }
+        #expect(result.rows("rejects") == [["2", "", "The record was written meanwhile"]])
         #expect(try await stored("xa")["yen-the"]?.first == "Yên Thế mới")
-        try await again.commit()
-        #expect(try await stored("xa")["yen-the"]?.first == "Yên Thế")
         await service.stop()
     }
 
@@ -125,8 +121,9 @@ import Testing
             )
             page = try await page.press("check", ["answer": page["answer"] + [answer]])
         }
-        #expect(["To be written", "Rejected", "To be deleted"].map(page.fact) == ["2", "1", "0"])
-        #expect(page.rows("sample").first == ["024000000001", "tan-yen", "2026-04-03", "5"])
+        #expect(["New", "Changed", "Rejected", "To be deleted"].map(page.fact) == ["0", "1", "2", "0"])
+        let cells = "Xã: viet-yen → tan-yen Ngày đăng ký: 2020-01-01 → 2026-04-03 Vốn: 1000 → 5"
+        #expect(page.rows("changes") == [["024000000001 Row 2", cells]])
         #expect(try await stored() == before)
 
         let check = page
@@ -147,7 +144,7 @@ import Testing
         try office.load("kin", ["key,finding", "A1,a", "A2,b", "A3,c"])
         #expect(try await !clerk.upload(file("key,finding"), to: "kin", others: "delete").has(button: "commit"))
         let stale = try await clerk.upload(file("key,finding", "A1,d"), to: "kin", others: "delete")
-        _ = try await stale.press("language")
+        _ = try await clerk.post(stale.path, [("answer", "dates=dmy")])
         let check = try await stale.press("commit", ["deletions": ["2"]])
         #expect(check.text.contains("out of date") && check.text.contains("lacks 2 of 3 records"))
         for typed in ["", "3"] {
@@ -203,7 +200,7 @@ import Testing
     private func add(to files: WaitingFiles) throws -> String {
         let content = try UploadedFile(in: resources)
         try content.write([0])
-        return files.add(SentFile(content: content, removesOthers: false), for: owner)
+        return files.add(Submission(content: .file(content)), for: owner)
     }
 
     /// The disk's budget has room for four.

@@ -4,7 +4,7 @@ import Records
 
 @testable import Store
 
-/// A log of what level 6 has added: hints, batches with omitted rows, and files for extended agreements.
+/// A log of what level 6 has added: hints, omitted rows, files for extended agreements, shown digests and key parts.
 ///
 /// It is the log of level 5 with the level raised further, and with every other step of its build replaced.
 enum FixedLogOfLevel6 {
@@ -23,7 +23,7 @@ enum FixedLogOfLevel6 {
         if case .level(.five, let actor) = command { return .level(.six, actor: actor) }
         guard case .indexStep(9, _) = command, index > LogIndex(600) else { return nil }
         let keys = (0..<3).map { _ in Array("\(random.next() % 4_100)".utf8) }
-        switch random.next() % 6 {
+        switch random.next() % 8 {
         case 0:
             var hint = IndexHint(index: 9)
             for key in keys { hint.append(key.span.bytes) }
@@ -41,6 +41,19 @@ enum FixedLogOfLevel6 {
                 "code": .string("e\(index.rawValue / 100)"), "recordsADay": .int(Int64(1 + random.next() % 100)),
             ]
             return .catalogueChanges([.init(kind: .agreement, document: terms)], actor: PrincipalID(2))
+        case 3:
+            let value = Value.string(random.next() % 2 == 0 ? "new" : "newer")
+            var update = WriteOperation(kind: .update, dataset: DatasetID(8), key: [0x31], fields: [.init(FieldID(1), value)])
+            if random.next() % 3 > 0 { update.shownDigest = ShownDigest.of([(FieldID(1), .string("new"))]) }
+            return .write(
+                .init(principal: PrincipalID(4), session: .none, sequence: 0, policyIndex: LogIndex(0), operations: [update]))
+        case 4:
+            let field: Document = ["name": "a", "kind": "string", "sensitivity": "public"]
+            let parts: [Document] = [["a"], ["b"], .null]
+            let dataset: Document = [
+                "code": "joined", "owner": "a", "class": "open", "fields": [field], "keyFrom": parts[Int(random.next() % 3)],
+            ]
+            return .catalogueChanges([.init(kind: .dataset, document: dataset)], actor: PrincipalID(2))
         default: return nil
         }
     }

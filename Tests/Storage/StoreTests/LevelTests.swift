@@ -107,6 +107,7 @@ import Testing
         let world = try Fixture()
         _ = try FixedLog.digests(of: entries, in: world.store)
         #expect(try world.catalogue.agreements.contains { $0.extended != nil && $0.recordsADay != nil })
+        #expect(try world.catalogue.dataset(code: "joined") != nil)
         let rescan = try world.store.withReadView { view throws(StoreError) in try view.rescan() }
         #expect(rescan?.allSatisfy(\.isSound) == true)
     }

@@ -62,6 +62,8 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - A build can insert entries in the order of its index (`knowsIndexHints`).
     /// - A batch says that its unchanged rows were left out (`notesOmittedRows`).
     /// - A file can narrow an agreement that was extended (`narrowsExtendedAgreements`).
+    /// - A write can depend on the values that its writer sees (`comparesShownValues`).
+    /// - A dataset can name the fields of which its key is made (`knowsKeyParts`).
     package static let six = Level(rawValue: 6)
 
     /// The newest level that this build knows.
@@ -84,6 +86,12 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether a file can narrow an extended agreement without the owner's letter.
     package var narrowsExtendedAgreements: Bool { self >= .six }
+
+    /// Whether a write can depend on the values that its writer sees.
+    package var comparesShownValues: Bool { self >= .six }
+
+    /// Whether a dataset can have `keyFrom`.
+    package var knowsKeyParts: Bool { self >= .six }
 
     /// Whether a step of an index's build can name how many records it covers.
     package var knowsShortSteps: Bool { self >= .five }

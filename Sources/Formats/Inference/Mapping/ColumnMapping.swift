@@ -81,6 +81,11 @@ final class ColumnMapping: Sendable {
                 throw CellReader.Failure(.schema(rule), rule.text)
             }
             draft.values.append((field.definition.id, value))
-        } catch { draft.reject(field.definition.name, error.rule, error.message) }
+        } catch {
+            guard error.rule == .withheld, cells.reading.keepsWithheld else {
+                return draft.reject(field.definition.name, error.rule, error.message)
+            }
+            draft.values.append((field.definition.id, .withheld))
+        }
     }
 }

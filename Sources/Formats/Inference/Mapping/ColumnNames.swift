@@ -85,6 +85,7 @@ package struct ColumnNames: Sendable {
     /// match.
     package func target(of name: String) -> Reading.Target {
         let exact = exactTarget(of: name)
+        if exact == .unknown, VersionColumn(heading: name) != nil { return .none }
         let folded = lookupKey(name)
         guard exact == .unknown, case let target?? = byFoldedName[folded] else { return exact }
         // Accents that are written must match.

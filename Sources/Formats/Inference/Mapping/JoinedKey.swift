@@ -13,37 +13,10 @@ struct JoinedKey: Sendable {
     private let reading: Reading
     private let cells: CellReader
 
-    /// The separator needs no escape in a URL (RFC 3986, section 2.3), and is rare in codes and names.
-    private static let separator = UInt8(ascii: "~")
-    /// A separator within a part. No part is empty, so two separators never follow each other otherwise.
-    private static let escaped = Array("~~-".utf8)
-
     init(_ reading: Reading, indices: [Int]) {
         parts = indices.map { ($0, reading.columns[$0]) }
         self.reading = reading
         cells = CellReader(reading: reading)
-    }
-
-    /// Different lists of equally many parts, none of them empty, give different keys. A single part is the key.
-    static func joined(_ parts: [[UInt8]]) -> [UInt8] {
-        guard parts.count > 1 else { return parts.first ?? [] }
-        var key: [UInt8] = []
-        for part in parts {
-            if !key.isEmpty { key.append(separator) }
-            for byte in part { if byte == separator { key += escaped } else { key.append(byte) } }
-        }
-        return key
-    }
-
-    /// The reverse of `joined` for several parts.
-    static func parts(of key: [UInt8]) -> [[UInt8]] {
-        var (parts, rest) = ([[UInt8]()], key[...])
-        while let byte = rest.first {
-            let isEscaped = rest.starts(with: escaped)
-            if byte == separator, !isEscaped { parts.append([]) } else { parts[parts.count - 1].append(byte) }
-            rest.removeFirst(isEscaped ? escaped.count : 1)
-        }
-        return parts
     }
 
     /// Throws if a part is empty or no value of its field, or if the key is too long.
@@ -66,7 +39,7 @@ struct JoinedKey: Sendable {
         if !reading.isJSON, zip(texts, parts).allSatisfy({ $0.elementsEqual($1.column.name.utf8) }) {
             throw KeyText.Failure(rule: .missingKey, message: RowSorter.Aside.header.rawValue)
         }
-        let key = Self.joined(texts)
+        let key = KeyJoining.joined(texts)
         guard key.count <= Limits.recordKeyBytes else { throw .tooLong }
         return key
     }

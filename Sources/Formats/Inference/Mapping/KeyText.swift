@@ -23,6 +23,14 @@ package struct KeyText: Sendable {
         return Array(text.utf8).withUnsafeBytes { Array($0.trimmed) }
     }
 
+    /// Why an import would reject this key; nil if it would not.
+    package static func failure(of key: [UInt8]) -> Failure? {
+        key.withUnsafeBytes { text in
+            do throws(Failure) { _ = try KeyText(reading: Reading(columns: []), digits: 0).key(.string, text) } catch { return error }
+            return nil
+        }
+    }
+
     /// Whether the cell is a usual code, and so its own key unless it is padded. It costs no allocation.
     static func isKey(_ kind: FileCell.Kind, _ cell: UnsafeRawBufferPointer) -> Bool {
         guard kind == .text || kind == .string || kind == .number, let first = cell.first else { return false }

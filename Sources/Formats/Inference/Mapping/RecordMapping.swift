@@ -9,6 +9,13 @@ package struct MappedRecord: Sendable, Equatable {
     package var key: [UInt8]
     /// The values, in the order of the file's columns; a field that the file does not name is not among them.
     package var values: [(FieldID, Value)]
+    /// Its cell of the `VersionColumn`.
+    package var version: RowVersion?
+    /// Nil unless a comparison with the stored record has decided how it is written.
+    package var planned: Planned?
+
+    /// What a `WriteOperation` has beyond the key and the values.
+    package typealias Planned = (kind: WriteOperation.Kind, condition: WriteCondition, shownDigest: UInt64?)
 
     package init(line: Int, key: [UInt8], values: [(FieldID, Value)]) {
         self.line = line
@@ -55,6 +62,11 @@ package struct RecordMapping: Sendable {
 
     mutating func keep(_ keys: [[UInt8]]) {
         reading.storedKeys.formUnion(keys)
+        mapColumns()
+    }
+
+    mutating func keepWithheld() {
+        reading.keepsWithheld = true
         mapColumns()
     }
 

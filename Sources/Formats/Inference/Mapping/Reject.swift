@@ -37,6 +37,8 @@ package struct Reject: Sendable, Equatable {
         case unreadable
         /// A node refused the record.
         case refused
+        /// The row was edited, and its record has changed or gone since the download.
+        case conflict
 
         package var description: String {
             if case let .schema(rule) = self { return "\(rule)" }
@@ -55,6 +57,7 @@ package struct Reject: Sendable, Equatable {
             case .damagedText: "damagedText"
             case .unreadable: "unreadable"
             case .refused: "refused"
+            case .conflict: "conflict"
             }
         }
     }

@@ -37,6 +37,7 @@ struct DatasetInference {
         for index in concealed { titles[index] = "" }
         names = ColumnTitle.names((profile.givenNames ?? titles) + ["Key"])
         ignored = given.ignored.flatMap(columns(called:))
+        ignored += profile.titles.enumerated().filter { VersionColumn(heading: $1.written) != nil }.map(\.offset)
         if let columns = given.columns { ignored += columns.indices.filter { columns[$0].isEmpty } }
         options.decimal = byNames(given.decimal)
         options.dates = byNames(given.dates)

@@ -64,6 +64,8 @@ package struct Reading: Equatable, Sendable {
     var nulls: [[UInt8]] = []
     /// Keys with a line break or a tab that the dataset has, and that therefore stay as they are.
     var storedKeys: Set<[UInt8]> = []
+    /// A withheld value is no reject, since its row is compared with the stored record.
+    var keepsWithheld: Bool = false
 
     package init(columns: [Column]) { self.columns = columns }
 

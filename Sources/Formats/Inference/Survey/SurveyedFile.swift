@@ -25,6 +25,26 @@ package struct SurveyedFile {
     private let joinedKey: JoinedKey?
     private let omission: FileRefusal?
     private let wrappedKeys: [[UInt8]]
+    private let versionIndex: Int?
+
+    /// Nil unless the file is a workbook with the second sheet of an export.
+    package var origin: Workbook.Origin? { if case .sheet(let workbook, _) = layout.rows { workbook.origin } else { nil } }
+
+    /// Whether the file has a column for the key. It reads only the beginning.
+    package static func hasKey(_ file: InputFile, names: ColumnNames, _ options: ReadingHints) -> Bool {
+        let search = LayoutSearch(file: file, names: names, options: options)
+        do throws(FileRefusal) {
+            let layout = try search.layout()
+            var headings = layout.columns.map(\.name)
+            if layout.isJSON {
+                let reader = try layout.open()
+                var row = FileRow()
+                _ = try reader.next(&row)
+                headings = reader.names
+            }
+            return headings.contains { names.target(of: $0) == .key && !options.ignored.contains($0) }
+        } catch { return error != search.noHeader }
+    }
 
     /// Reads the whole file once.
     ///
@@ -52,6 +72,7 @@ package struct SurveyedFile {
         (assumptions, doubtCount) = (layout.notes + decision.assumptions + doubts, doubts.count)
         (asides, widthMax, omission) = (survey.asides, survey.widthMax, survey.omission)
         let columns = reading.columns
+        versionIndex = columns.firstIndex { VersionColumn(heading: $0.name) != nil && !survey.isIgnored($0.name) }
         missing = names.schema.fields.filter { field in !columns.contains { $0.target.field?.id == field.id } }
         let mayBeOwn =
             parts == nil && layout.encoding == .utf8
@@ -76,6 +97,7 @@ package struct SurveyedFile {
         let records = FileRecords(try layout.open(), mapping)
         (records.asides, records.widthMax, records.omission) = (asides[...], widthMax, omission)
         records.wrappedKeys = wrappedKeys
+        records.versionIndex = versionIndex
         return records
     }
 }
@@ -104,6 +126,15 @@ package final class FileRecords {
     package fileprivate(set) var omission: FileRefusal?
     /// The keys that are written with a line break or a tab. Each gets a space there, unless it is kept.
     package fileprivate(set) var wrappedKeys: [[UInt8]] = []
+    fileprivate var versionIndex: Int?
+
+    /// Nil if the rows have no versions.
+    package var versionColumn: VersionColumn? {
+        versionIndex.flatMap { VersionColumn(heading: mapping.reading.columns[$0].name) }
+    }
+
+    /// Whether every text is taken as it is.
+    package var isExact: Bool { mapping.reading.isExact }
 
     package init(_ reader: any RowReader, _ mapping: RecordMapping) {
         self.reader = reader
@@ -113,10 +144,16 @@ package final class FileRecords {
     /// Leaves these of the `wrappedKeys` as they are, since the dataset has them.
     package func keep(_ keys: [[UInt8]]) { mapping.keep(keys) }
 
+    /// Makes `Value.withheld` of a withheld cell, in place of a reject.
+    package func keepWithheld() { mapping.keepWithheld() }
+
     /// The next record, or why it is none; nil at the end. Throws where the file cannot be read any further.
     package func next() throws(FileRefusal) -> (line: Int, outcome: RecordMapping.Outcome)? {
         guard let rejects = try advance() else { return nil }
-        return (row.line, rejects.isEmpty ? mapping.map(row) : .rejected(rejects))
+        let outcome = rejects.isEmpty ? mapping.map(row) : .rejected(rejects)
+        guard let versionIndex, case .record(var record) = outcome else { return (row.line, outcome) }
+        record.version = row.withText(at: versionIndex) { RowVersion(text: $0) }
+        return (row.line, .record(record))
     }
 
     /// A faster `next` for a caller that needs no values. A valid record has no rejects.
@@ -134,6 +171,10 @@ package final class FileRecords {
                 asides.removeFirst()
                 let column = mapping.names.keyName
                 return [Reject(line: row.line, column: column, rule: .missingKey, message: aside.kind.rawValue)]
+            }
+            // A row whose values were cleared is one that was deleted.
+            if let versionIndex, row.cells.indices.allSatisfy({ $0 == versionIndex || row.withText(at: $0, \.isEmpty) }) {
+                continue
             }
             let known = mapping.reading.columns.count
             if row.cells.count > widthMax {

@@ -7,6 +7,9 @@ import Records
 /// Keys, texts and what is no number of Excel's are cells of the format Text, so that codes keep their zeros and `=1+2`
 /// is no formula. Times are at +07:00, as in Vietnam.
 final class WorkbookRecords {
+    /// Names the dataset's code on the second sheet.
+    static let codeLabel: String = "Mã · Code"
+
     private let columns: RecordColumns
     private let source: WorkbookSource
     private let recordsMax: Int
@@ -41,12 +44,15 @@ final class WorkbookRecords {
             try container.write(Array(xml.utf8), into: &out)
             try container.end(into: &out)
         }
-        let titles = source.header(columns)
+        var titles = source.header(columns)
+        if let key = source.versionKey {
+            titles.append(VersionColumn(dataset: source.code, key: key, index: source.index).heading)
+        }
         // The header stays in sight.
         let view =
             #"<sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" "#
             + #"state="frozen"/></sheetView></sheetViews>"#
-        let formats = zip([.string] + columns.fields.map(\.kind), titles).map { kind, title in
+        let formats = zip([.string] + columns.fields.map(\.kind) + [.string], titles).map { kind, title in
             let width = max(kind.cellWidth, min(title.unicodeScalars.count + 2, 40))
             return (width, kind == .string || kind == .list || kind == .bytes ? CellStyle.text : .general)
         }
@@ -64,14 +70,16 @@ final class WorkbookRecords {
         do throws(RecordError) {
             let view = try RecordView(record)
             try view.verify(key: key)
+            let version = try source.versionKey?.version(of: key.withUnsafeBytes { Array($0) }, view.values())
             try record.withUnsafeBytes { bytes throws(RecordError) in
-                try row(rows + 1, cells: columns.fields.count + 1) { row, texts throws(RecordError) in
+                try row(rows + 1, cells: columns.fields.count + 2) { row, texts throws(RecordError) in
                     key.withUnsafeBytes { row.write(key: $0, &texts) }
                     var position = view.start
                     for field in columns.fields {
                         row.write(try CellContent(view.slot(of: field.id, from: &position), in: bytes), &texts)
                         if texts.hasTooLong, tooLong == nil { tooLong = field.name }
                     }
+                    if let version { row.write(text: texts.number(of: version.text)) }
                 }
             }
         } catch { throw .record(error) }
@@ -105,9 +113,12 @@ final class WorkbookRecords {
     private func writeSource(into out: inout [UInt8]) throws(RecordWriterError) {
         try beginSheet(WorkbookParts.sheet(at: 1), "", [(32, .text), (60, .text)], into: &out)
         var lines = [
-            ("Bộ dữ liệu · Dataset", source.name), ("Mã · Code", source.code), ("Nguồn · Source", source.owner),
+            ("Bộ dữ liệu · Dataset", source.name), (Self.codeLabel, source.code), ("Nguồn · Source", source.owner),
         ]
         if let licence = source.licence { lines.append(("Giấy phép · Licence", licence)) }
+        if source.versionKey != nil {
+            lines.append(("Phiên bản · Version", "Giữ nguyên cột cuối · Leave the last column as it is"))
+        }
         for (position, line) in lines.enumerated() {
             row(position + 1, cells: 2) { row, texts in
                 row.write(text: texts.number(of: line.0), .header)

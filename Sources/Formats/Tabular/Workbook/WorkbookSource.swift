@@ -17,6 +17,10 @@ package struct WorkbookSource: Equatable, Sendable {
     package var keyTitle: String?
     /// The language of a `WithheldWord`. All other texts are the same in every language.
     package var isVietnamese: Bool
+    /// Makes it a workbook for editing, which has a `VersionColumn`.
+    package var versionKey: VersionKey?
+    /// See `VersionColumn.index`.
+    package var index: LogIndex = LogIndex(0)
 
     /// - Parameters:
     ///   - owner: the owning agency's code, for when its name is not known.

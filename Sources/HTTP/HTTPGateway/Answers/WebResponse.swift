@@ -17,6 +17,9 @@ package struct WebResponse: Sendable {
     package var body: Body
     /// Whether the connection closes after this answer.
     package var closes = false
+    /// If it comes before the end of the request's body, the rest of that is dropped before the connection closes. A
+    /// browser or a proxy reads no answer while it is still sending.
+    package var lingers: Bool = false
     /// The permit, which counts for its principal until the last byte was taken.
     package var permit: ConcurrencyPermit?
     /// What the request log says about the answer.

@@ -104,7 +104,7 @@ package enum Stylesheet {
         summary { color: var(--link); cursor: pointer; width: fit-content; padding: .25rem 0 }
         details .fields { margin-top: .25rem }
         .counted { margin: 0; font-size: .9rem; overflow-wrap: anywhere } .counted li { padding: .2rem 0 }
-        .jump { display: flex; gap: 1.25rem } .jump a::after { content: " ↓" }
+        .jump { display: flex; flex-wrap: wrap; gap: .25rem 1.25rem } .jump [href^="#"]::after { content: " ↓" }
         .found { min-width: 0 } aside h3 { margin-top: 1rem; font-size: 1rem } aside p { font-size: .9rem }
         .bars { margin: 0; font-size: .9rem } .bars li { break-inside: avoid }
         .values .bars { columns: 17rem; gap: 2rem }

@@ -35,6 +35,8 @@ final class HTTPConnection: ChannelDuplexHandler {
     private var isReadHeld = false
     /// Bytes of the body, or of the answer, that count in `settings.bodies`.
     private var counted = 0
+    /// The bytes that were dropped since the sender last made progress; nil unless the answer `lingers`.
+    private var dropped: Int?
     private var task: Task<Void, Never>?
     /// The answer that goes out.
     private var current: Outgoing?
@@ -80,7 +82,7 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
         // At a stop, any other connection ends with its answer, or has its time to close.
-        if event is ChannelShouldQuiesceEvent, phase == .idle { close() }
+        if event is ChannelShouldQuiesceEvent, phase == .idle || phase == .closing && dropped != nil { close() }
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -130,7 +132,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         switch part {
         case let .head(head): received(head)
         case var .body(part):
-            guard phase == .receiving else { return }
+            guard phase == .receiving else { return drop(part.readableBytes) }
             if incoming != nil {
                 incoming?.add(&part)
                 return
@@ -147,6 +149,12 @@ final class HTTPConnection: ChannelDuplexHandler {
             enter(.answering)
             if incoming == nil { answer() } else { incoming?.finish(.success(())) }
         }
+    }
+
+    private func drop(_ bytes: Int) {
+        guard let sum = dropped.map({ $0 + bytes }) else { return }
+        if sum >= Limits.webStepBytes { since = .now() }
+        dropped = sum % Limits.webStepBytes
     }
 
     private func received(_ head: HTTPRequestHead) {
@@ -244,6 +252,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         // Some are answered before their body has come.
         let isEarly = phase == .receiving && incoming != nil
         if isEarly { enter(.answering) }
+        if isEarly, response.lingers { dropped = 0 }
         guard phase == .answering, let output else { return }
         forgetBody()
         if case let .bytes(bytes) = response.body, bytes.readableBytes > Self.smallBytes {
@@ -317,7 +326,8 @@ final class HTTPConnection: ChannelDuplexHandler {
         head = nil
         owesAnswer = false
         enter(closes ? .closing : .idle)
-        if closes { output.close(afterMilliseconds: settings.timeouts.closingMilliseconds) }
+        let time = dropped == nil ? settings.timeouts.closingMilliseconds : Limits.webLingerMilliseconds
+        if closes { output.close(afterMilliseconds: time) }
         takePipelined()
     }
 
@@ -378,7 +388,8 @@ final class HTTPConnection: ChannelDuplexHandler {
         case .receiving:
             let waited = incoming?.milliseconds ?? silent
             if waited > Double(settings.timeouts.requestMilliseconds) { refuse(.tooSlow) }
-        case .answering, .closing: break
+        case .closing: if dropped != nil, silent > Double(settings.timeouts.requestMilliseconds) { return close() }
+        case .answering: break
         }
         arm()
     }

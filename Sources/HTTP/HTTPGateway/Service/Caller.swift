@@ -57,6 +57,15 @@ package final class Caller: Sendable {
         return Problem(error, fields: view?.description.schema.fields ?? [], hasToken: kind == .token)
     }
 
+    /// The newest view, with its `importTerms`.
+    package func viewForImport(_ code: String) async throws(Problem) -> DatasetView {
+        let id = try await freshView(code).description.id
+        do throws(KhoError) {
+            let description = try await client.describeForImport(id)
+            return DatasetView(description, policy: description.describedAt)
+        } catch { throw problem(error) }
+    }
+
     /// The dataset as the caller sees it; from memory, if it is there. An unknown and a hidden dataset give the same
     /// error, unless the caller's agreement for it is out of force.
     package func view(_ code: String) async throws(Problem) -> DatasetView {

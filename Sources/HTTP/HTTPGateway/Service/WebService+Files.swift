@@ -1,4 +1,5 @@
 import Core
+import Imports
 import KhoClient
 import NIOHTTP1
 import Tabular
@@ -15,9 +16,11 @@ extension WebService {
     }
 
     /// The file that a table's link asks for, such as `records.xlsx`, with the table's fields. Nil for another name.
+    ///
+    /// - Parameter isForEditing: a workbook gets the column of versions.
     package func file(
         named name: String, of dataset: PublishedDataset, _ parameters: [RequestTarget.Parameter],
-        _ context: RequestContext, isEnglish: Bool, _ request: WebRequest, _ caller: Caller
+        _ context: RequestContext, isEnglish: Bool, isForEditing: Bool, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> WebResponse? {
         guard name.hasPrefix("records."), let kind = Route.FileKind(rawValue: String(name.dropFirst(8))) else {
             return nil
@@ -28,14 +31,17 @@ extension WebService {
         query.prefix = given("prefix")
         query.order = given("order")
         query.fields = dataset.schema.fields.map(\.name)
+        // People open it in a spreadsheet.
+        query.dialect.hasByteOrderMark = kind == .csv
         try query.check()
+        let key = isForEditing && kind == .xlsx ? try await caller.viewForImport(dataset.code).description.versionKey : nil
         return try await file(
-            dataset.code, kind, query, context, isEnglish: isEnglish, isForPerson: true, request, caller)
+            dataset.code, kind, query, context, isEnglish: isEnglish, isForPerson: true, versionKey: key, request, caller)
     }
 
     private func file(
         _ code: String, _ kind: Route.FileKind, _ query: PageQuery, _ context: RequestContext, isEnglish: Bool,
-        isForPerson: Bool = false, _ request: WebRequest, _ caller: Caller
+        isForPerson: Bool = false, versionKey: VersionKey? = nil, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> WebResponse {
         let now = WallClock.now()
         let current = try await caller.tagNow(of: code, kind, query, now, timeouts)
@@ -60,7 +66,7 @@ extension WebService {
                 ).disclosing(download.disclosure)
             }
         }
-        let format: RecordFormat = download.format(kind, begun: now, isVietnamese: !isEnglish)
+        let format: RecordFormat = download.format(kind, begun: now, isVietnamese: !isEnglish, versionKey)
         let stream = FileStream(format, download.columns, first: download.first, rest: download.rest)
         // A part of a workbook is of no use, and a browser discards that of any file. So an error should come as a status.
         if kind == .xlsx || isForPerson, request.method != .HEAD {
@@ -122,6 +128,8 @@ private struct FileDownload {
     let rest: CallerScan?
     /// The disclosure id of the first records.
     let disclosure: UInt64
+    /// The log index as of which they were read.
+    let index: LogIndex
 
     /// Records of a batch, of which a slow reader costs two.
     private static let batchRecords = 1_024
@@ -154,21 +162,19 @@ private struct FileDownload {
             batchRecords: batchRecords, options: options, token: batches.token, isDownload: true, hasBegun: true)
         let download = FileDownload(
             view: view, columns: RecordColumns(keyName: dataset.keyName, fields: fields), dialect: query.dialect,
-            first: first, rest: batches.token.isEmpty ? nil : rest, disclosure: batches.info?.disclosure ?? 0)
+            first: first, rest: batches.token.isEmpty ? nil : rest, disclosure: batches.info?.disclosure ?? 0,
+            index: batches.info?.appliedIndex ?? LogIndex(0))
         return (batches.info?.policyIndex ?? view.policy, download)
     }
 
-    func format(_ kind: Route.FileKind, begun: Int64, isVietnamese: Bool) -> RecordFormat {
+    func format(_ kind: Route.FileKind, begun: Int64, isVietnamese: Bool, _ key: VersionKey?) -> RecordFormat {
+        guard kind == .xlsx else { return kind == .csv ? .csv(dialect) : .jsonl }
         let dataset = view.description
-        return switch kind {
-        case .csv: .csv(dialect)
-        case .ndjson: .jsonl
-        case .xlsx:
-            .workbook(
-                WorkbookSource(
-                    name: dataset.name, code: dataset.code, owner: dataset.owner, summary: dataset.summary,
-                    time: begun, fields: dataset.schema.fields, keyTitle: dataset.keyTitle,
-                    isVietnamese: isVietnamese))
-        }
+        var source = WorkbookSource(
+            name: dataset.name, code: dataset.code, owner: dataset.owner, summary: dataset.summary, time: begun,
+            fields: dataset.schema.fields, keyTitle: dataset.keyTitle, isVietnamese: isVietnamese)
+        source.versionKey = key
+        if dataset.summary?.figures != nil { source.index = index }
+        return .workbook(source)
     }
 }

@@ -28,7 +28,8 @@ extension DatasetPages {
             \(searchForm(choice))
             \(conditionForm(choice))
             \(conditions(choice, listing.names))\(widened)\(unfinished)
-            <p class="jump">\(jump)<a href="#download">\(words.say("Download"))</a></p>
+            <p class="jump">\(jump)<a href="#download">\(words.say("Download"))</a>\
+            \(site.editing(nil, back: choice.parameters(of: dataset).query))</p>
             <div class="browse"><div class="found">
             \(table(listing))
             </div>\(filters(listing))</div>
@@ -76,7 +77,8 @@ extension DatasetPages {
 
     // MARK: One record
 
-    func record(_ record: Record, names: CodeNames) -> HTML {
+    /// - Parameter back: the query of the table from which the reader has come.
+    func record(_ record: Record, names: CodeNames, back: String = "") -> HTML {
         let (published, key) = (dataset.published, String(decoding: record.key, as: UTF8.self))
         let title = published.name(of: record, in: language) ?? key
         let rows: [HTML] = dataset.fields.map {
@@ -87,15 +89,18 @@ extension DatasetPages {
         if let path = site.api(of: published), ![".", ".."].contains(key) {
             api = " · \(site.link("\(path)/records/\(key.percentEncoded)", [], site.unfollowed, "JSON"))"
         }
-        let back = published.actions.contains(.scan) ? words.say("All records") : words.say("Look up another record")
+        let results = site.link("\(address)/records", site.parameters(of: back), "", "\(words.say("Back to the records"))")
+        let way: HTML = back.isEmpty ? "" : "\(results) · "
+        let all = published.actions.contains(.scan) ? words.say("All records") : words.say("Look up another record")
         return page(
-            title, at: "/record", [("key", key)], isIndexed: true,
+            title, at: "/record", [("key", key)] + (back.isEmpty ? [] : [("back", back)]), isIndexed: true,
             """
             <p class="kind">\(words.say("Record"))</p>
             <h1>\(isolated: title)</h1>
             <dl class="record"><div><dt>\(isolated: published.shownKeyTitle)</dt><dd>\(isolated: key)</dd></div>
             \(rows)</dl>
-            <p class="screen">\(link(to: RecordChoice(of: dataset), "", "\(back)"))\(api)</p>
+            \(site.editing(key, back: back))\
+            <p class="screen">\(way)\(link(to: RecordChoice(of: dataset), "", "\(all)"))\(api)</p>
             """)
     }
 

@@ -11,8 +11,9 @@ extension DatasetPages {
     }
 
     /// A link to a record's page. The key is in the query: browsers and proxies would resolve `..` and `//` in a path.
-    func link(toRecord key: String, in dataset: PublishedDataset, _ content: HTML) -> HTML {
-        site.link(site.address(of: dataset, in: language) + "/record", [("key", key)], "", content)
+    func link(toRecord key: String, in dataset: PublishedDataset, back: String = "", _ content: HTML) -> HTML {
+        let parameters = [("key", key)] + (back.isEmpty ? [] : [("back", back)])
+        return site.link(site.address(of: dataset, in: language) + "/record", parameters, "", content)
     }
 
     /// What stands for a value that the reader may not see, so that it is not taken for an empty one.
@@ -38,10 +39,12 @@ extension DatasetPages {
             let text = listing.found.ending == .last ? none : words.say("No record in the part just read.")
             return "<p class=\"rows\">\(text)</p>\n\(limits)\(pager(listing))"
         }
+        // A public record has one address.
+        let back = site.isPublic ? "" : choice.parameters(of: dataset).query
         let rows: [HTML] = records.map { record in
             let key = String(decoding: record.key, as: UTF8.self)
             let cells = dataset.fields.map { cell(record[$0.id], of: $0, listing.names) }
-            let page = link(toRecord: key, in: dataset.published, "\(isolated: key.cell)")
+            let page = link(toRecord: key, in: dataset.published, back: back, "\(isolated: key.cell)")
             return "<tr><th scope=\"row\">\(page)</th>\(cells)</tr>\n"
         }
         let shown = words.rows(choice.seen + 1, to: choice.seen + UInt64(records.count), of: listing.total)

@@ -24,7 +24,8 @@ package struct RecordBrowser<Host: TableSite>: Sendable {
                 return nil
             }
             let (reader, pages) = try await open(current)
-            return WebService.page(pages.record(record, names: await reader.names(of: [], and: [record])))
+            let back = site.isPublic ? "" : query.first { $0.name == "back" }?.value ?? ""
+            return WebService.page(pages.record(record, names: await reader.names(of: [], and: [record]), back: back))
         case ("records", 1), ("values", 2):
             let (reader, pages) = try await open(published)
             guard let asked = RecordChoice(query, of: reader.dataset, in: language) else {

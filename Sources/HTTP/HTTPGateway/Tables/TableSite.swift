@@ -31,11 +31,23 @@ package protocol TableSite: Sendable {
     func frame(_ page: TablePage, of dataset: PublishedDataset, in language: Language) -> HTML
     /// A page that says why there is no other, and the link that leads on.
     func message(_ title: String, _ text: String, way: HTML?, in language: Language) -> HTML
+    /// The links that change a record, or without a key the table.
+    ///
+    /// - Parameter back: the query of the table from which the reader has come.
+    func editing(_ key: String?, back: String) -> HTML
 }
 
 extension TableSite {
+    /// None.
+    package func editing(_ key: String?, back: String) -> HTML { "" }
+
+    /// The parameters of a query that a link has carried along; none if it is malformed.
+    package func parameters(of query: String) -> LinkParameters {
+        ((try? RequestTarget("/" + query))?.query ?? []).map { ($0.name, $0.value) }
+    }
+
     /// A link, or a button that posts the link's query as `query`.
-    func link(
+    package func link(
         _ path: String, _ parameters: LinkParameters = [], style: String = "", _ attributes: HTML = "", _ content: HTML
     ) -> HTML {
         let style: HTML = style.isEmpty ? "" : " class=\"\(style)\""

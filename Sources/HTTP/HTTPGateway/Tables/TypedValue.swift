@@ -3,7 +3,15 @@ import Localization
 import Records
 
 /// Values that visitors type as a table shows them, and their literals in a filter.
-enum TypedValue {
+package enum TypedValue {
+    /// The value of a form's input: null if it is empty, and nil if it is no value of the field or may mean two.
+    package static func value(_ typed: String, of field: FieldDefinition, in language: Language) -> Value? {
+        guard !trimmed(typed).isEmpty else { return .null }
+        guard var text = read(typed, of: field, in: language) else { return nil }
+        if field.kind == .timestamp { text = String(literals(text, of: .timestamp).first.dropFirst().dropLast()) }
+        return try? Value(text: text, kind: field.kind, scale: field.scale)
+    }
+
     /// The value in Kho's own notation; a timestamp as a day or a minute in Vietnam, `2026-12-31 08:00`. Nil if the
     /// text is empty, is no value of the field, or may mean two.
     ///

@@ -1,5 +1,6 @@
 import Configuration
 import Core
+import Glibc
 import Imports
 import Inference
 import KhoClient
@@ -18,6 +19,11 @@ package struct FileUpload: Sendable {
         /// Whether its last batch may or may not be written.
         package var isUncertain: Bool = false
         package var removed: Int = 0
+        /// The keys of a mirror's surplus that has changed meanwhile, and stays.
+        package var spared: [String] = []
+
+        /// Nothing is done yet.
+        package init() {}
     }
 
     /// The faults that an outcome lists.
@@ -42,7 +48,11 @@ package struct FileUpload: Sendable {
         do throws(KhoError) { try await caller.confirm() } catch { throw problem(.client(error), written: 0) }
         let input: OpenedFile
         do throws(FileRefusal) { input = try await open(file) } catch { throw Problem(error, written: 0) }
-        let outcome = await run(input, isDryRun: arguments.isDryRun)
+        var options = options
+        do throws(KhoError) { try input.prepare(&options, for: view.description) } catch {
+            throw problem(.client(error), written: 0)
+        }
+        let outcome = await run(input.records, options)
         if let summary = outcome.summary { return answer(summary, input) }
         let problem = outcome.failure.map { self.problem($0, written: outcome.progress.written) } ?? Problem(.internal)
         throw outcome.isUncertain ? problem.ofUnknownUpload : problem
@@ -51,34 +61,60 @@ package struct FileUpload: Sendable {
     /// Reads the whole file once, to find out how it is written.
     package func open(_ file: InputFile) async throws(FileRefusal) -> OpenedFile {
         try await OpenedFile(file, arguments.hints, for: view.description, isWhole: arguments.isWhole) {
-            await CodeDigits(of: view.description, by: caller.client, context: context)
+            await CodeDigits(of: view.description, by: caller.client)
         }
     }
 
-    /// Finds the records that have none of these keys.
-    package func surplus(beside keys: KeyHashes) async throws(Problem) -> MirrorPlan {
+    /// Finds the records that have none of these keys, and are older than the file's download.
+    package func surplus(beside keys: KeyHashes, of input: OpenedFile) async throws(Problem) -> MirrorPlan {
         do throws(KhoError) {
             return try await MirrorPlan(
-                of: view.description, keeping: keys, by: caller.client, timeout: Self.timeout, context: context)
+                of: view.description, keeping: keys, by: caller.client, timeout: Self.timeout, context: context,
+                after: (input.versions(of: view.description)?.index, input.source == view.description.code ? input.exportTime : nil))
         } catch { throw caller.problem(error) }
     }
 
-    /// Writes the records. If none is rejected, it then removes the mirror's surplus.
-    package func run(_ input: OpenedFile, isDryRun: Bool, mirror: MirrorPlan? = nil) async -> Outcome {
+    /// What its arguments say.
+    package var options: ImportOptions {
         var options = ImportOptions()
-        options.isDryRun = isDryRun
+        options.isDryRun = arguments.isDryRun
         options.isWhole = arguments.isWhole
         options.context = context
         options.timeout = Self.timeout
+        return options
+    }
+
+    /// Makes the plan that the options ask for, and a file of its `StoredChanges`.
+    package func plan(
+        _ rows: any RecordSource, _ options: ImportOptions, in resources: UploadResources
+    ) async throws(Problem) -> (outcome: Outcome, changes: UploadedFile) {
+        let file = try UploadedFile(in: resources, isPlan: true)
+        var failure: Problem?
+        let outcome = await run(rows, options) { changes throws(FileError) in
+            do throws(Problem) { try file.write(StoredChanges.block(of: changes)) } catch {
+                failure = error
+                throw FileError(operation: "write", path: "a temporary file", code: ECANCELED)
+            }
+        }
+        if let failure { throw failure }
+        return (outcome, file)
+    }
+
+    /// Writes the records. If none is rejected, it then removes the mirror's surplus.
+    package func run(
+        _ rows: any RecordSource, _ options: ImportOptions, mirror: MirrorPlan? = nil,
+        takeChanges: @escaping ([RecordChange]) throws(FileError) -> Void = { _ in }
+    ) async -> Outcome {
         let journal = Journal()
-        let importer = Importer(input.records, into: view.description, by: caller.client, options, journal: journal)
+        let importer = Importer(rows, into: view.description, by: caller.client, options, journal: journal)
+        importer.takeChanges = takeChanges
         do throws(ImportFailure) {
             let summary = try await importer.run(mirror: mirror)
-            if let mirror, !isDryRun, summary.progress.rejected == 0 {
+            if let mirror, summary.progress.rejected == 0 {
                 do throws(KhoError) {
                     let removed = try await mirror.remove(
-                        from: view.description, by: caller.client, timeout: Self.timeout, after: summary.removed
-                    ) { journal.outcome.progress.noteWrite(at: $0) }
+                        from: view.description, by: caller.client, timeout: Self.timeout, after: summary.removed,
+                        wrote: { journal.outcome.progress.noteWrite(at: $0) }, spared: { journal.outcome.spared.append($0.text) })
                     journal.outcome.removed = removed
                 } catch { throw .client(error) }
             }
@@ -108,6 +144,9 @@ package struct FileUpload: Sendable {
             .init("read", .int(Int64(progress.read))), .init("written", .int(Int64(progress.written))),
             .init("unchanged", .int(Int64(progress.unchanged))), .init("rejected", .int(Int64(progress.rejected))),
         ]
+        if input.versions(of: view.description) != nil {
+            members.append(.init("outdated", .int(Int64(summary.plan.count(.outdated)))))
+        }
         if arguments.isDryRun { members.append(.init("dryRun", true)) }
         members.append(.init("assumed", .array(input.assumptions.map { .string($0.form) })))
         for (name, fields) in [("kept", input.kept), ("cleared", input.cleared)] where !fields.isEmpty {

@@ -39,14 +39,6 @@ package final class UploadResources: Sendable {
             return (file, reader.inputs)
         }
     }
-
-    /// Drops the rest of a refused form, since a browser shows no answer while it is still sending.
-    package func discard(_ request: WebRequest) async {
-        var bytes = 0
-        while bytes < fileBytes + Limits.webDiscardedBytes, let piece = try? await request.incoming?.next() {
-            bytes += piece.readableBytes
-        }
-    }
 }
 
 /// A semaphore that admits waiting uploads in their order.
@@ -103,8 +95,8 @@ extension Limits {
     /// The most bytes of a file, unless the configuration says otherwise. All files together may have as many as are in
     /// work at a time.
     package static let webFileBytes = 256 << 20
-    /// Bytes by which a form may exceed that, and still get a page that says so.
-    static let webDiscardedBytes: Int = 1 << 30
+    /// For how long the rest of a refused form is dropped while it keeps coming.
+    static let webLingerMilliseconds: Int = 600_000
     /// Files that are read and sent on at a time. Each can take 100 MB of memory.
     package static let webUploadsInWork = 4
     /// Bytes of a body for which its sender has `webRequestSeconds`.

@@ -6,13 +6,16 @@ import Tabular
 /// An uploaded file, kept in a nameless temporary file for as long as this object lives. One task writes it.
 package final class UploadedFile: Sendable {
     private let resources: UploadResources
+    private let bytesMax: Int
     private let descriptor: Int32
     private let written: Atomic<Int> = Atomic(0)
 
     /// Its bytes.
     package var size: Int { written.load(ordering: .relaxed) }
 
-    init(in resources: UploadResources) throws(Problem) {
+    /// - Parameter isPlan: it has a plan's changes, which only the space for all files limits.
+    init(in resources: UploadResources, isPlan: Bool = false) throws(Problem) {
+        bytesMax = isPlan ? .max : resources.fileBytes
         self.resources = resources
         do throws(FileRefusal) { descriptor = try InputFile.unnamedFile() } catch { throw .noDisk(error.message) }
     }
@@ -23,7 +26,7 @@ package final class UploadedFile: Sendable {
     }
 
     func write(_ bytes: [UInt8]) throws(Problem) {
-        guard size + bytes.count <= resources.fileBytes else { throw .fileTooLarge(resources.fileBytes) }
+        guard size + bytes.count <= bytesMax else { throw .fileTooLarge(bytesMax) }
         guard resources.disk.add(bytes.count) else { throw .overBudget }
         written.add(bytes.count, ordering: .relaxed)
         do throws(FileError) { try FileAccess.writeAll(bytes, to: descriptor, path: "a temporary file") } catch {

@@ -16,7 +16,7 @@ extension WebService {
         var reader = try UploadReader(request, in: uploads)
         let context = try request.context()
         // Names of fields mean what they mean now. The token's expiry counts here, and no more from here on.
-        let view = try await caller.freshView(code)
+        let view = try await caller.viewForImport(code)
         if let pause = view.description.pause(of: .write) { throw caller.problem(.node(pause)) }
         guard view.description.actions.contains(.write) else { throw Problem(.denied) }
         guard let body = request.incoming else { throw Problem(.internal) }

@@ -28,6 +28,10 @@ enum StewardStyle {
           color: var(--link); text-align: inherit; text-decoration: underline; user-select: text }
         .bars button { width: calc(100% + .8rem) }
         .agreements :is(th, td) { min-width: 7rem } .agreements small { display: block }
+        :is(.sample, .changes) small, .cell { display: block } .changes td { overflow-wrap: anywhere }
+        del { color: var(--bad) } ins { color: var(--good); font-weight: 600; text-decoration: none }
+        @media screen and (min-width: 60rem) { .full h1 { margin: .5rem 0 } .full main > p { max-width: none }
+          .full form { margin: .5rem 0; padding-block: .5rem } .full .pager { margin: .35rem 0 } }
         input[type=file] { width: 100%; height: auto }
         """
 

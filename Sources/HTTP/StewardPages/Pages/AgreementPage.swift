@@ -76,6 +76,9 @@ struct AgreementPage {
             var buttons = [Markup.button(words.say("Open the records"), link: start, style: "primary")]
             // The way through the table would use up a part of a daily limit.
             if lists { buttons.append(Markup.button(words.say("Download for Excel"), link: link + "/records.xlsx")) }
+            if visit.frame.settings.records == .write, agreement.actions.contains("write") {
+                buttons.append(Markup.button(words.say("Update from a file"), link: link + "/update"))
+            }
             return "<p class=\"buttons\">\(buttons)</p>\n"
         }
         guard showsRecords, agreement.system != visit.agency.principal, let system = agreement.systemName else {

@@ -9,7 +9,10 @@ struct ClerkSite: TableSite {
     let dataset: PublishedDataset
     /// Why the steward reads personal data; nil for other data.
     var context: RequestContext?
+    /// Whether she may add and delete records, if she may change any.
+    var mayAdd: Bool = true
 
+    var isEditable: Bool { visit.mayUpdate && dataset.actions.contains(.write) }
     var isPublic: Bool { false }
     var isOwn: Bool { dataset.publisher.code == visit.agency.code }
 
@@ -31,6 +34,17 @@ struct ClerkSite: TableSite {
     }
 
     func api(of dataset: PublishedDataset) -> String? { nil }
+
+    func editing(_ key: String?, back: String) -> HTML {
+        guard isEditable else { return "" }
+        let start = address(of: dataset, in: visit.language)
+        guard let key else {
+            let add = link(start + "/edit", [("back", back)], "", "\(visit.say("Add a record"))")
+            return " \(mayAdd ? add : "") <a href=\"\(start)/update\">\(visit.say("Update from a file"))</a>"
+        }
+        let label: HTML = "\(visit.say("Change this record"))"
+        return "<p class=\"buttons\">\(link(start + "/edit", [("key", key), ("back", back)], style: "button", "", label))</p>"
+    }
 
     func frame(_ page: TablePage, of dataset: PublishedDataset, in language: Language) -> HTML {
         var frame = visit.frame
@@ -63,6 +77,9 @@ struct ClerkSite: TableSite {
 }
 
 extension Visit {
+    /// Whether these pages let her use a right to write.
+    var mayUpdate: Bool { frame.settings.records == .write && agency.isClerk }
+
     /// The link below which a dataset's records are.
     func link(toDataset code: String, of owner: String) -> String {
         link((owner == agency.code ? "/datasets/" : "/catalogue/") + code)

@@ -1,5 +1,6 @@
 import Core
 import HTTPGateway
+import Imports
 import KhoClient
 import NIOHTTP1
 import Reports
@@ -45,6 +46,9 @@ struct RecordsPage {
             return refusal(
                 site.pause ?? words.say("Your rights allow you neither to look up nor to list these records."))
         }
+        if site.isEditable, !site.isOwn, path == ["records"] {
+            site.mayAdd = try await visit.caller.viewForImport(dataset.code).description.writesWhole
+        }
         guard dataset.isPersonal else {
             return try await show(site, request.method == .POST ? try posted().query : address.query)
         }
@@ -80,8 +84,8 @@ struct RecordsPage {
         if path == ["record"] ? key.isEmpty : !dataset.actions.contains(.scan) { return lookup(site) }
         if path.count == 1,
             let file = try await service.file(
-                named: path[0], of: dataset, query, context, isEnglish: visit.language == .english, request,
-                visit.caller)
+                named: path[0], of: dataset, query, context, isEnglish: visit.language == .english,
+                isForEditing: site.isEditable, request, visit.caller)
         {
             return file
         }
@@ -101,6 +105,7 @@ struct RecordsPage {
             <p class="text"><label for="key">\(isolated: site.dataset.keyTitle ?? site.dataset.keyName)</label>\
             <input id="key" name="key" value="\(key ?? "")" required></p>
             <button>\(words.action("get").capitalisedFirst)</button>\(site.posted ?? "")</form>
+            <p class="jump">\(site.editing(nil, back: ""))</p>
             """
         let page = site.html(site.dataset.name, in: visit.frame, query: "", content)
         return WebResponse(status: key == nil ? .ok : .notFound, type: "text/html; charset=utf-8", bytes: page.bytes)
@@ -115,7 +120,7 @@ extension Words {
     var noClerk: String {
         say(
             """
-            Only a clerk can update your agency's records here, or open its personal data. Ask the data centre to \
+            Only a clerk can update records here, or open your agency's personal data. Ask the data centre to \
             mark your account as a clerk.
             """)
     }

@@ -40,8 +40,8 @@ package struct StewardSite: Responder {
         }
         if target.path == [Brand.emblemName], let emblem = site.brand.emblemResponse { return emblem }
         let address = Address(target, below: base.text, hasToken: settings.hasTokenInPath)
-        let response = await answer(request, Frame(site: site, settings: settings, address: address))
-        await service.uploads.discard(request)
+        var response = await answer(request, Frame(site: site, settings: settings, address: address))
+        response.lingers = true
         return protected(response)
     }
 
@@ -49,7 +49,7 @@ package struct StewardSite: Responder {
         guard head.method == .POST, settings.records == .write, let target = try? RequestTarget(head.uri) else {
             return false
         }
-        return Address(base.local(target), below: base.text, hasToken: settings.hasTokenInPath).isOwn("upload")
+        return Address(base.local(target), below: base.text, hasToken: settings.hasTokenInPath).isPage("upload")
     }
 
     package func refuse(_ problem: Problem) -> WebResponse {
@@ -102,7 +102,7 @@ package struct StewardSite: Responder {
         let visit = Visit(caller: caller, agency: agency, frame: frame)
         do throws(Problem) {
             if frame.address.isRecords { return try await RecordsPage(visit, request, service).answer() }
-            if UpdateFlow.pages.contains(where: frame.address.isOwn) {
+            if UpdateFlow.pages.contains(where: frame.address.isPage) {
                 return try await UpdateFlow(visit, service.uploads, waiting).answer(request)
             }
             return try await page(visit, body: request.method == .POST ? Array(request.body.readableBytesView) : nil)

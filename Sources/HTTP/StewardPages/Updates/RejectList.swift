@@ -1,5 +1,6 @@
 import HTTPGateway
 import Inference
+import KhoClient
 import Reports
 import Tabular
 
@@ -34,6 +35,11 @@ struct RejectList {
             """
     }
 
+    /// For the one row of a form.
+    var sentences: [HTML] {
+        rejects.map { Markup.warning([column($0), words.relayed($0.message)].filter { !$0.isEmpty }.joined(separator: ": ")) }
+    }
+
     func workbook() throws(Problem) -> WebResponse {
         var rows: [PrintedSheet.Row] = [.title("\(heading): \(pages.dataset.name)")]
         if rejects.count == FileUpload.rejectsMax { rows.append(.note(onlyFirst(rejects.count))) }
@@ -60,6 +66,7 @@ struct RejectList {
 
     /// A node names the field, where the file and its writer have the title.
     private func column(_ reject: Reject) -> String {
-        ([pages.dataset.key] + pages.dataset.fields).first { $0.name == reject.column }?.title ?? reject.column ?? ""
+        guard let name = reject.column else { return "" }
+        return name == pages.dataset.keyName ? pages.keyTitle : pages.dataset.schema.field(named: name)?.label ?? name
     }
 }

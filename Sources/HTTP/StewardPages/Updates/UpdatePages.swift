@@ -1,4 +1,6 @@
 import HTTPGateway
+import Imports
+import KhoClient
 import NIOHTTP1
 import Reports
 import Tabular
@@ -6,7 +8,7 @@ import Tabular
 /// The pages of an update that ask: for the file, and how to read it.
 struct UpdatePages: Sendable {
     let visit: Visit
-    let dataset: Dataset
+    let dataset: DatasetDescription
     /// The largest file.
     let fileBytes: Int
 
@@ -16,18 +18,43 @@ struct UpdatePages: Sendable {
     var id: String { visit.frame.address.parameter("file") ?? "" }
     var anotherFile: HTML { Markup.button(words.say("Choose another file"), link: link("update")) }
     private var megabytes: Int { fileBytes >> 20 }
+    var keyTitle: String { dataset.keyTitle ?? dataset.keyName }
+    /// Only a reader of everything knows which records are newer than a file.
+    var mayMirror: Bool { dataset.summary?.figures != nil && dataset.writesWhole }
+    /// The path of the dataset's own page.
+    var home: String { (dataset.owner == visit.agency.code ? "/datasets/" : "/catalogue/") + dataset.code }
 
-    func link(_ page: String) -> String { visit.link("/datasets/\(dataset.code)/\(page)") }
-    func path(of id: String) -> String { "/datasets/\(dataset.code)/update?file=\(PercentEncoding.encoded(id))" }
+    /// Why she cannot use her right to write on these pages.
+    var obstacle: String? {
+        guard visit.agency.isClerk else { return words.noClerk }
+        guard dataset.knowsItsRecords else { return words.say("Your rights allow you neither to look up nor to list these records.") }
+        let seesAll = dataset.owner == visit.agency.code || dataset.summary?.figures != nil
+        guard !seesAll, dataset.importTerms?.comparesValues != true else { return nil }
+        return words.say("You can change these records here once the data centre has finished its upgrade.")
+    }
+
+    func link(_ page: String) -> String { visit.link("\(home)/\(page)") }
+    func path(of id: String) -> String { "\(home)/update?file=\(PercentEncoding.encoded(id))" }
+    func number(_ count: Int) -> String { words.number(UInt64(clamping: count)) }
+
+    func site(_ purpose: RequestContext? = nil) -> ClerkSite {
+        ClerkSite(visit: visit, dataset: PublishedDataset(seen: dataset), context: purpose)
+    }
+
+    /// The way to a page of the records, with her purpose. It must be in the form with the id `form`.
+    func way(to page: String, _ query: String, _ purpose: RequestContext?, _ label: String) -> HTML {
+        let site = site(purpose)
+        let button = site.link(link(page), site.parameters(of: query), style: "button secondary", "", "\(label)")
+        return "\(site.posted ?? "")\(button)"
+    }
 
     /// - Parameter isForm: the content is that of a form about the waiting file.
     func page(
         _ title: String, status: HTTPResponseStatus = .ok, faults: [Fault] = [], isForm: Bool = false, _ content: HTML
     ) -> WebResponse {
-        let trail = [words.crumb(.datasets), Crumb(title: dataset.name, path: "/datasets/\(dataset.code)")]
         let form: HTML = "<form id=\"form\" method=\"post\" action=\"\(visit.link(path(of: id)))\">\(content)</form>"
         return visit.page(
-            title, status: status, trail: trail, switchesByForm: isForm,
+            title, status: status, trail: site().trail, switchesByForm: isForm,
             "\(words.summary(of: faults))<h1>\(title)</h1>\n\(isForm ? form : content)")
     }
 
@@ -41,16 +68,19 @@ struct UpdatePages: Sendable {
             Controls.Choice(value: "delete", label: "\(words.say("They are deleted: the file is the whole list"))"),
         ]
         let hint = words.say("Excel (.xlsx), CSV or JSON, up to \(megabytes) MB. You check it before anything changes.")
-        let inputs: [HTML] = [
+        var inputs: [HTML] = [
             controls.file("file", words.say("File"), hint: hint),
             controls.group(
                 "others", words.say("What about records that are not in the file?"),
                 controls.choices("others", choices, type: "radio")),
         ]
+        if !mayMirror { inputs.removeLast() }
+        let download = words.say("Download the current records, to edit them in Excel")
+        let offer: HTML = dataset.actions.contains(.scan) ? "<p><a href=\"\(link("records.xlsx"))\">\(download)</a></p>" : ""
         return page(
             title, status: status, faults: faults,
             """
-            <p><a href="\(link("records.xlsx"))">\(words.say("Download the current records, to edit them in Excel"))</a></p>
+            \(offer)
             <form id="form" method="post" action="\(link("upload"))" enctype="multipart/form-data">
             \(inputs)<button>\(words.say("Check the file"))</button></form>
             """)
@@ -65,6 +95,15 @@ struct UpdatePages: Sendable {
             default: words.cause(problem)
             }
         return form("\(text) \(words.say("Nothing was changed."))", problem.status)
+    }
+
+    func form(refusingWorkbookOf name: String) -> WebResponse {
+        let text = words.say(
+            """
+            This workbook was downloaded from “\(name)”, whose records may be more restricted than those of \
+            “\(dataset.name)”. Choose the workbook of this list.
+            """)
+        return form("\(text) \(words.say("Nothing was changed."))", .unprocessableEntity)
     }
 
     /// Also for somebody else's file. Whether it was imported is no longer known.

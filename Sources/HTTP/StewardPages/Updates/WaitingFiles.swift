@@ -5,8 +5,8 @@ import Synchronization
 
 /// The uploads between their check page and their button, and afterwards their results.
 ///
-/// An entry belongs to one person in one post, and to one dataset. It returns from `running` to `waiting` only if
-/// nothing was written, so no file is imported twice. Unless it is running, it ends with its file after its lifetime.
+/// An entry belongs to one person in one post, and to one dataset. It runs at most once. Unless it is running, it ends
+/// with its files after its lifetime.
 final class WaitingFiles: Sendable {
     /// Who may use an entry.
     struct Owner: Equatable, Sendable {
@@ -17,7 +17,7 @@ final class WaitingFiles: Sendable {
 
     enum Phase: Sendable {
         /// The check is the last one that was shown.
-        case waiting(SentFile, FileCheck?)
+        case waiting(Submission, UpdateCheck?)
         case running
         case done(UpdateResult)
     }
@@ -27,15 +27,14 @@ final class WaitingFiles: Sendable {
         let owner: Owner
         var phase: Phase
         var expiry: Task<Void, Never>?
-        /// Its last import, which may have ended.
-        var run: Task<Void, Never>?
 
         var isWaiting: Bool { if case .waiting = phase { true } else { false } }
+        var hasFile: Bool { if case .waiting(let sent, _) = phase { sent.isFile } else { false } }
         var isDone: Bool { if case .done = phase { true } else { false } }
     }
 
-    /// Files that wait for one post, and results that are kept for it. A further one takes the place of the oldest.
-    static let filesMax: Int = 2, resultsMax: Int = 8
+    /// Files and forms that wait for one post, and its results. A further one takes the place of the oldest.
+    static let filesMax: Int = 2, formsMax: Int = 8, resultsMax: Int = 8
 
     private let lifetime: Duration
     /// The oldest first.
@@ -44,13 +43,14 @@ final class WaitingFiles: Sendable {
     init(lifetime: Duration = .seconds(30 * 60)) { self.lifetime = lifetime }
 
     /// Returns the new entry's id.
-    func add(_ file: SentFile, for owner: Owner) -> String {
+    func add(_ file: Submission, for owner: Owner) -> String {
         let id = Hex.encode(SystemRandom.bytes(16))
         entries.withLock { entries in
             entries.append(Entry(id: id, owner: owner, phase: .waiting(file, nil), expiry: expiry(of: id)))
             let own = entries.filter { $0.owner.principal == owner.principal }
-            for old in own.filter(\.isWaiting).dropLast(Self.filesMax) + own.filter(\.isDone).dropLast(Self.resultsMax)
-            {
+            let forms = own.filter { $0.isWaiting && !$0.hasFile }.dropLast(Self.formsMax)
+            let files = own.filter(\.hasFile).dropLast(Self.filesMax)
+            for old in forms + files + own.filter(\.isDone).dropLast(Self.resultsMax) {
                 old.expiry?.cancel()
                 entries.removeAll { $0.id == old.id }
             }
@@ -64,25 +64,20 @@ final class WaitingFiles: Sendable {
     }
 
     /// Notes what the steward is shown of a file that still waits.
-    func note(_ check: FileCheck, of id: String) {
+    func note(_ check: UpdateCheck, of id: String) {
         change(id) { if case .waiting(let file, _) = $0.phase { $0.phase = .waiting(file, check) } }
     }
 
     /// Begins the import, unless that was done before. It goes on if the browser leaves.
-    ///
-    /// Imports into one dataset run one after another, so that each is checked against what the others wrote.
-    func start(_ id: String, _ work: @escaping @Sendable () async -> Phase) {
-        entries.withLock { entries in
-            guard let index = entries.firstIndex(where: { $0.id == id && $0.isWaiting }) else { return }
-            let dataset = entries[index].owner.dataset
-            let earlier = entries.filter { $0.owner.dataset == dataset }.compactMap(\.run)
-            entries[index].expiry?.cancel()
-            entries[index].phase = .running
-            entries[index].run = Task {
-                for run in earlier { await run.value }
-                let next = await work()
+    func start(_ id: String, _ work: @escaping @Sendable () async -> UpdateResult) {
+        change(id) { entry in
+            guard entry.isWaiting else { return }
+            entry.expiry?.cancel()
+            entry.phase = .running
+            Task {
+                let result = await work()
                 change(id) { entry in
-                    entry.phase = next
+                    entry.phase = .done(result)
                     entry.expiry = expiry(of: id)
                 }
             }

@@ -16,6 +16,8 @@ extension Catalogue {
         if level.keepsChanges { members.append("changes") }
         if level.knowsIndexes { members.append("indexes") }
         if level.knowsStewardship { members.append("listed") }
+        if level.knowsKeyParts { members.append("keyFrom") }
+        if document["keyFrom"] != nil, !level.knowsKeyParts { throw Self.tooEarly("keyFrom", for: .six) }
         if document["about"] != nil, !level.knowsAbout { throw Self.tooEarly("about", for: .completedDocuments) }
         if document["keyTitle"] != nil, !level.knowsKeyTitles { throw Self.tooEarly("keyTitle", for: .three) }
         if document["person"] != nil, !level.logsDisclosures { throw Self.tooEarly("person", for: .three) }
@@ -86,6 +88,7 @@ extension Catalogue {
             dataset.indexes = try IndexSuccession.indexes(of: dataset, replacing: old)
         }
         dataset.kept = old?.kept
+        dataset.keyParts = try dataset.keyParts(describedBy: reader, replacing: old)
         dataset.enteredDay = old?.enteredDay ?? (level.datesDatasets ? max(0, LocalDay(at: time.milliseconds).rawValue) : 0)
         dataset.listed = try reader.bool("listed", default: false)
         guard !dataset.listed || dataset.about != nil else {

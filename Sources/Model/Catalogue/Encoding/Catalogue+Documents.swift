@@ -29,6 +29,8 @@ extension Catalogue {
             .init("key", .string(dataset.keyName)),
         ]
         if let title = dataset.keyTitle { members.append(.init("keyTitle", .string(title))) }
+        let parts = dataset.keyParts.compactMap(dataset.schema.field).map { Document.string($0.name) }
+        if !parts.isEmpty { members.append(.init("keyFrom", .array(parts))) }
         // A cluster of the first level does not know the member.
         if dataset.keySensitivity != .public {
             members.append(.init("keySensitivity", .string(dataset.keySensitivity.name)))

@@ -135,6 +135,7 @@ extension Dataset: CatalogueObject {
     /// The tagged members in which format 4 ends.
     private enum Tag: UInt8 {
         case keyTitle = 1, person, changes, indexes, listed, source, reviewed, confirmed, pauses, successors, entered
+        case keyParts
     }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
@@ -158,6 +159,7 @@ extension Dataset: CatalogueObject {
         if pauses != Pauses() { members.append((.pauses, pauses.encoded())) }
         if indexes.contains(where: \.isReplaced) { members.append((.successors, IndexSuccession.encoded(indexes))) }
         if enteredDay != 0 { members.append((.entered, UInt32(enteredDay).bigEndianBytes)) }
+        if !keyParts.isEmpty { members.append((.keyParts, keyParts.map { UInt8($0.rawValue) })) }
         return members
     }
 
@@ -198,6 +200,11 @@ extension Dataset: CatalogueObject {
             case .confirmed: confirmed = try Stamp(decoding: value)
             case .pauses: pauses = try Pauses(decoding: value)
             case .successors: try IndexSuccession.decode(value, into: &indexes)
+            case .keyParts:
+                keyParts = value.map { FieldID(UInt16($0)) }
+                guard !value.isEmpty, keyParts.allSatisfy(schema.mask.contains) else {
+                    throw .invalid(at: reader.position, "the parts of a key are fields")
+                }
             case .entered:
                 guard let day = UInt32(bigEndianBytes: value).flatMap({ Int32(exactly: $0) }), day > 0 else {
                     throw .invalid(at: reader.position, "the day of entry is a positive number of 4 bytes")

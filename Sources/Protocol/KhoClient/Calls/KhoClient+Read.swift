@@ -47,6 +47,13 @@ extension KhoClient {
         return try await describe("", dataset, after: DatasetID(0), deadline).datasets.first
     }
 
+    /// The dataset's newest description, with its `importTerms` if the node knows them.
+    package func describeForImport(_ dataset: DatasetID, deadline: Duration? = nil) async throws(KhoError) -> DatasetDescription {
+        let answer = try await describe("", dataset, after: DatasetID(0), deadline, isForImport: true)
+        guard let found = answer.datasets.first else { throw .node(WireError(.denied)) }
+        return found
+    }
+
     /// Makes a read that returns nothing, to see whether reads are answered. Returns the node's name. Throws at once if no node can be connected.
     package func probe(_ consistency: Consistency) async throws(KhoError) -> String {
         _ = try await connector.connection(by: deadline(nil))
@@ -56,12 +63,15 @@ extension KhoClient {
 
     /// One DESCRIBE, with the log index of its answer.
     package func describe(
-        _ code: String, _ dataset: DatasetID, after: DatasetID, _ deadline: Duration?, _ consistency: Consistency = .linearizable
+        _ code: String, _ dataset: DatasetID, after: DatasetID, _ deadline: Duration?, _ consistency: Consistency = .linearizable,
+        isForImport: Bool = false
     ) async throws(KhoError) -> Description {
         var attempt = Attempt(deadline: self.deadline(deadline), .always)
         let answer = try await requester.call(.describe, &attempt) { handle in
             let preamble = RequestPreamble(handle: handle, dataset: dataset, consistency: consistency)
-            return Describe(preamble: preamble, code: code, after: after).encodedBody
+            var request = Describe(preamble: preamble, code: code, after: after)
+            request.isForImport = isForImport
+            return request.encodedBody
         }
         return try answer.decoded(as: Description.self, .description)
     }

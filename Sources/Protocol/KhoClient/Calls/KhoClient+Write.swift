@@ -11,6 +11,8 @@ public struct WriteOptions: Sendable {
     /// `describedAt` of the description that the write's numbers are from; the lowest, if there are several. The
     /// cluster refuses the write if the catalogue has changed since (`KhoError.isCatalogueChanged`). 0: no check.
     public var describedAt = LogIndex(0)
+    /// See `Write.omitsRows`.
+    package var omitsRows: Bool = false
 
     public init(context: RequestContext = RequestContext(), deadline: Duration? = nil) {
         self.context = context
@@ -87,6 +89,7 @@ extension KhoClient {
                     var write = Write(batch: operations, preamble: preamble, session: ticket.session, sequence: ticket.sequence)
                     (write.opcode, write.describedAt) = (opcode, options.describedAt)
                     write.skipsUnchanged = skipsUnchanged
+                    write.omitsRows = options.omitsRows
                     return write.encodedBody
                 }
                 return try answer.decoded(as: Written.self, .written)

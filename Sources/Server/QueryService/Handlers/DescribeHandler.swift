@@ -20,11 +20,16 @@ struct DescribeHandler {
                 ? view.catalogue.dataset(message.preamble.dataset) : view.catalogue.dataset(code: message.code)
             if !exchange.basis.isNewest {
                 // A schema that can be hidden again is shown after a barrier only; so is that a dataset is not there.
-                guard let asked, isOpenToAll(asked, view) else { return exchange.retryAfterBarrier() }
+                guard let asked, !message.isForImport, isOpenToAll(asked, view) else {
+                    return exchange.retryAfterBarrier()
+                }
                 guard exchange.isYoungEnough() else { return }
             }
             var found: [DatasetDescription] = []
-            if let asked, let one = try description(of: asked, view) { found.append(one) }
+            if let asked, var one = try description(of: asked, view) {
+                if message.isForImport { one.importTerms = try ImportTerms(of: asked, for: exchange, view) }
+                found.append(one)
+            }
             var answer = Description(info: exchange.info(view, found.first?.schema.version ?? 0), datasets: found)
             if let asked, found.isEmpty {
                 answer.lapse = AgreementLapse(of: exchange.principal, in: asked.id, view.catalogue, at: view.state.time)

@@ -53,6 +53,12 @@ enum WriteCheck {
                 error.operation = place
                 return Denial(dataset: operation.dataset, error: error)
             }
+            if operation.shownDigest != nil {
+                guard view.catalogue.level.comparesShownValues, operation.dataset == write.operations[0].dataset else {
+                    return Denial(dataset: operation.dataset, error: WireError(.unsupported, operation: place))
+                }
+                writer.compares = true
+            }
             let kind = AccessPlan.WriteKind(operation, in: write.bytes)
             guard let plan, plan.allows(kind) else {
                 var error: WireError = reason(against: kind, plan, view.catalogue.dataset(operation.dataset))

@@ -17,6 +17,8 @@ struct Writer {
     var handle: UInt32 = 0
     /// For each dataset, the fields of `AccessPlan.probed` that the write sets.
     var probed: [(plan: AccessPlan, fields: FieldMask)] = []
+    /// Whether an operation has a `shownDigest`. All such are on the batch's first dataset.
+    var compares: Bool = false
     var probes: Bool { !probed.isEmpty }
 
     mutating func noteProbe(of fields: FieldMask, by plan: AccessPlan) {
@@ -34,8 +36,8 @@ struct Writer {
 
 /// Checks PUT, UPDATE, DELETE, BATCH and OPEN_SESSION, and proposes those that can succeed. Owned by one event loop.
 final class WriteHandler {
-    /// What is left of a batch without its unchanged operations.
-    private typealias Filtered = (operations: [UInt8], omitsRows: Bool, unchanged: UnchangedCount)
+    /// What is left of a batch without its unchanged operations; nil for all of them.
+    private typealias Filtered = (operations: [UInt8]?, omitsRows: Bool, unchanged: UnchangedCount)
 
     private let loop: LoopContext
     private let connections: ConnectionSet
@@ -77,6 +79,7 @@ final class WriteHandler {
                 guard WriteCheck.description(of: write, view) == .inEntry else { return nil }
                 guard var writer = writer(caller, from: connection, view) else { return nil }
                 guard WriteCheck.denied(write, by: &writer, view: view, plans: &loop.plans) == nil else { return nil }
+                guard !writer.compares else { return nil }
                 // Only a snapshot after a barrier may drop an operation. A file of new records needs none.
                 if write.skipsUnchanged, var filter = filter(write, by: writer, from: connection, view),
                     try filter.findsAny(among: write.operations, in: write.bytes, view)
@@ -99,7 +102,7 @@ final class WriteHandler {
     private func filter(
         _ write: WriteBody, by writer: Writer, from connection: ClientConnection, _ view: borrowing ReadView
     ) -> BatchFilter? {
-        guard write.skipsUnchanged(on: connection) else { return nil }
+        guard write.skipsUnchanged(on: connection), !writer.compares else { return nil }
         return BatchFilter(for: writer.principal, dataset: write.operations[0].dataset, view, plans: &loop.plans)
     }
 
@@ -138,6 +141,12 @@ final class WriteHandler {
                     filtered = (outcome.bytes, outcome.omitsRows, unchanged)
                 }
             } catch { return exchange.refuse(.store(error)) }
+            if writer.compares {
+                do throws(ReadRefusal) {
+                    let receipt = try exchange.gate.admit(comparing: message, by: writer.principal, &loop.plans, view)
+                    filtered = (nil, false, receipt)
+                } catch { return exchange.refuse(error) }
+            }
             let check = WriteCheck.description(of: message, view)
             return propose(message, check, filtered, stream: exchange.stream, by: writer, from: exchange.connection)
         }
@@ -183,11 +192,12 @@ final class WriteHandler {
         guard !writer.probes || loop.gate.isLogReady else { return connection.fail(stream, .noDisclosureLog) }
         let describedAt = check == .inEntry ? write.describedAt : LogIndex(0)
         let (session, sequence) = (write.session, write.sequence)
+        let omitsRows = filtered?.omitsRows == true || write.omitsRows && loop.store.level.notesOmittedRows
         func encoded(_ operations: RawSpan) -> [UInt8] {
             WriteCommand.encoded(
                 by: writer.bearer, principal: writer.principal, session: session, sequence: sequence,
                 policyIndex: loop.store.applied.policyIndex, operations: operations, describedAt: describedAt,
-                omitsRows: filtered?.omitsRows == true)
+                omitsRows: omitsRows)
         }
         let command = if let kept = filtered?.operations { encoded(kept.span.bytes) } else { encoded(write.bytes) }
         proposer.propose(

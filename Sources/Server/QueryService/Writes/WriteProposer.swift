@@ -20,7 +20,7 @@ struct ProposedWrite: @unchecked Sendable {
     var isOutdated = false
     /// This attempt or an earlier one may lack operations, so the index of a refused one means nothing to the client.
     var mayBeFiltered: Bool = false
-    /// Nil unless this attempt has found unchanged operations.
+    /// Nil unless this attempt has found unchanged operations, or compares values.
     var unchanged: UnchangedCount?
 
     func fail(_ error: WireError) {
@@ -79,6 +79,9 @@ final class WriteProposer: @unchecked Sendable {
     private func answer(_ write: ProposedWrite, _ result: ProposalResult, _ applied: AppliedState) {
         let (connection, stream, writer) = (write.connection, write.stream, write.writer)
         defer { connection.flushSoon() }
+        if let unchanged = write.unchanged, case .applied(.rejected?, _) = result, connection.isInFlight(stream) {
+            GatedRead(gate: loop.gate, outbox: connection.outbox, stream: stream).holdErrors(for: unchanged)
+        }
         // Also for a client that has gone: it can see later that its record was not written.
         if case .applied(.rejected(let rejection)?, _) = result, rejection.reason == .duplicate {
             do throws(StoreError) {

@@ -36,6 +36,9 @@ extension Applier {
         let key = RecordKey(target.dataset, bytes.extracting(operation.key))
         let old = try stored(key, target.dataset, transaction)
         guard mayAddAlone || Self.holds(operation.condition, of: old) else { return .refused(.conflict) }
+        if let digest = operation.shownDigest, try Self.shownDigest(of: old, kind, target) != digest {
+            return .refused(.conflict)
+        }
         // Without a condition, the right to write whole records is one to all of them, shown or not.
         var isShown = false
         var digest: RecordsDigest?
@@ -100,6 +103,18 @@ extension Applier {
         if new.isEmpty { return entries.add(key: operation.key, in: bytes, from: old, to: nil, target) }
         let record = try Self.view(new, target.dataset)
         entries.add(key: operation.key, in: bytes, from: old, to: record, target)
+    }
+
+    /// Nil alike for a missing record and for one that the writer is not shown.
+    @inline(never)
+    private static func shownDigest(
+        of record: RecordView?, _ kind: AccessPlan.WriteKind, _ target: WriteTarget
+    ) throws(StoreError) -> UInt64? {
+        guard let record, let shown = target.plan.mask(of: record, for: target.plan.lookup) else { return nil }
+        let compared = shown.intersection(target.plan.fields(of: kind))
+        do throws(RecordError) { return ShownDigest.of(try record.values().filter { compared.contains($0.0) }) } catch {
+            throw .corruptRecord(dataset: target.dataset)
+        }
     }
 
     private static func holds(_ condition: WriteCondition, of record: RecordView?) -> Bool {

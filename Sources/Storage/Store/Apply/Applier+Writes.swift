@@ -76,6 +76,8 @@ extension Applier {
                 }
                 hasErasure = hasErasure || operation.isErasure
             }
+            // Releases of the earlier levels stop at such an entry, so query nodes propose none.
+            guard operation.shownDigest == nil || level.comparesShownValues else { throw .unknownCommand(entry.index) }
             switch try judge(operation, in: bytes, on: target, at: entry, &records, transaction) {
             case let .change(change): changes.append(change)
             case .nothing: break

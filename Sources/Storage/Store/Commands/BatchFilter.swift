@@ -79,6 +79,7 @@ package struct BatchFilter {
         _ operation: EncodedOperation, in bytes: RawSpan, _ view: borrowing ReadView
     ) throws(StoreError) -> Bool {
         guard operation.dataset == plan.dataset, operation.kind != .delete, operation.condition == .none,
+            operation.shownDigest == nil,
             try storesTheSame(operation, in: bytes, view.reader.transaction, view.databases),
             TextRules.isStorable(bytes.extracting(operation.key), at: level)
         else { return false }

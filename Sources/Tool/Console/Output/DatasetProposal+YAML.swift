@@ -16,6 +16,8 @@ extension DatasetProposal {
         lines.append("class: sharedOnRequest")
         lines += comments(on: keyName) + ["key: \(Self.scalar(keyName))"]
         if let keyTitle { lines.append("keyTitle: \(Self.scalar(keyTitle))") }
+        let parts = options.keyColumns.map(Self.scalar)
+        if !parts.isEmpty { lines.append("keyFrom: [\(parts.joined(separator: ", "))]") }
         lines.append("keySensitivity: " + keySensitivity.name)
         lines += subjectNotes.map { Self.comment(.relayed($0)) }
         if let person { lines.append("person: \(Self.scalar(person))") }

@@ -35,6 +35,10 @@ struct ImportCommand: AsyncParsableCommand {
     var file: String
     @Flag(help: "Show the detected format, the first records, and those that would be rejected. Write nothing.")
     var dryRun = false
+    @Flag(help: "Compare the file with the stored records, and show what would change. Write nothing.")
+    var diff: Bool = false
+    @Flag(help: "Write the edited rows of a clerk's workbook even if their records have changed or gone since its download.")
+    var overwrite: Bool = false
     @Option(help: ArgumentHelp("List the rejected records in this CSV file: line, column, rule, message.", valueName: "file"), completion: .file())
     var rejects: String?
     @Flag(help: "Resume an interrupted import of this file.")
@@ -70,6 +74,8 @@ struct ImportCommand: AsyncParsableCommand {
         guard !mirror || !reading.exact || file != "-" else { throw ValidationError("--mirror with --exact needs a file: the standard input cannot be read twice") }
         guard removeAtMost == nil || mirror else { throw ValidationError("--remove-at-most belongs to --mirror") }
         guard !keepChanges || resume else { throw ValidationError("--keep-changes belongs to --resume") }
+        guard !diff || fill == nil && !resume else { throw ValidationError("--diff cannot be combined with --resume or --fill") }
+        if diff { dryRun = true }
         guard fill == nil || !(resume || whole || mirror) else {
             throw ValidationError("--fill cannot be combined with --resume, --whole or --mirror")
         }
@@ -86,7 +92,7 @@ struct ImportCommand: AsyncParsableCommand {
         }
         let client = try await transfer.client(toWrite: true)
         defer { client.close() }
-        let dataset = try await client.dataset(named: dataset, remedy: .datasetMayBeNew)
+        let dataset = try await described(by: client)
         let fingerprint = FileFingerprint(of: file)
         var state = ImportState(dataset: dataset.code, file: fingerprint ?? .init(size: 0, modified: 0, prefix: 0))
         state.options = reading.options
@@ -100,10 +106,9 @@ struct ImportCommand: AsyncParsableCommand {
             if resume { try await checkResumption(state, of: dataset, by: client) }
         }
 
-        let input = try await OpenedFile.at(file, state, dataset, client, needsKeys: mirror)
+        let input = try await OpenedFile.at(file, state, dataset, client, needsKeys: mirror || diff)
+        input.warnOfSource(for: dataset)
         input.say(isWhole: state.isWhole)
-        let removal = !mirror ? nil : try await Mirroring(
-            input, dataset, client, file: file, timeout: transfer.timeout.duration, isDryRun: dryRun, removeAtMost: removeAtMost)
         var options = ImportOptions()
         (options.batchRecords, options.concurrency, options.timeout) = (batch, concurrency, transfer.timeout.duration)
         (options.isDryRun, options.isWhole) = (dryRun, state.isWhole)
@@ -113,15 +118,23 @@ struct ImportCommand: AsyncParsableCommand {
             rows = filling
             options.plannedWrite = filling.plannedWrite
         }
+        options.isPlan = diff
+        options.overwrites = overwrite
+        do throws(KhoError) { try input.prepare(&options, for: dataset) } catch { throw CommandError(error) }
+        let removal = !mirror ? nil : try await Mirroring(
+            input, dataset, client, file: file, timeout: transfer.timeout.duration, isDryRun: dryRun, removeAtMost: removeAtMost)
         let files = try ImportFiles(state, at: statePath, rejects: rejects)
         let bar = ImportBar(lines: input.lastLine, from: state.progress.line)
         let importer = Importer(rows, into: dataset, by: client, from: state.progress, options, journal: files, tell: bar.update)
+        let difference = diff ? ImportDiff(of: dataset, as: output.output) : nil
+        importer.takeChanges = { difference?.take($0) }
         files.indexes.tellOnSignal(isResumable: statePath != nil && !mirror)
         var summary: ImportSummary
         do throws(ImportFailure) {
             summary = try await importer.run(mirror: removal?.plan)
         } catch {
             bar.finish()
+            if diff, case .client(let cause) = error { throw CommandError(cause) }
             var failure = interrupted(error, statePath, files, isKnown: !importer.hasUnknownOutcome)
             if let indexes = files.indexes.sentence(isComplete: !importer.hasUnknownOutcome) {
                 failure.details.append(indexes)
@@ -144,8 +157,18 @@ struct ImportCommand: AsyncParsableCommand {
         }
         if summary.duplicates > 0 { tellWayPastDuplicates(dataset) }
         if dryRun { tellUnchecked(dataset) }
-        report(summary, dataset, input, removal, removed)
-        if summary.progress.rejected > 0 { throw ExitCode(ExitStatus.badData.rawValue) }
+        let hasConflicts = tellOfVersions(summary)
+        if let difference {
+            if let plan = difference.finish(summary, removal?.plan) { output.print(plan) }
+        } else {
+            report(summary, dataset, input, removal, removed)
+        }
+        if summary.progress.rejected > 0 || hasConflicts { throw ExitCode(ExitStatus.badData.rawValue) }
+    }
+
+    private func described(by client: KhoClient) async throws -> DatasetDescription {
+        let id = try await client.dataset(named: dataset, remedy: .datasetMayBeNew).id
+        do throws(KhoError) { return try await client.describeForImport(id) } catch { throw CommandError(error) }
     }
 
     /// Nil without `--fill`.
@@ -283,6 +306,17 @@ struct ImportCommand: AsyncParsableCommand {
         }
     }
 
+    /// Returns whether there are conflicts.
+    private func tellOfVersions(_ summary: ImportSummary) -> Bool {
+        let outdated = summary.plan.count(.outdated)
+        if outdated > 0 {
+            StandardStreams.note("unedited rows that are left out, since their records have changed or gone: \(HumanText.grouped(outdated))")
+        }
+        guard summary.plan.count(.conflict, .gone) > 0 || summary.rejects.hasConflicts else { return false }
+        StandardStreams.note("edited rows conflict with later changes: --diff shows them, and --overwrite writes them")
+        return true
+    }
+
     private func tellWayPastDuplicates(_ dataset: DatasetDescription) {
         StandardStreams.note("""
             if the file is right, have an administrator declare the index without unique, repeat the import, and \
@@ -297,6 +331,7 @@ struct ImportCommand: AsyncParsableCommand {
         } else if !dataset.actions.contains(.write) {
             StandardStreams.warn("you have no right to write \(dataset.code): ask its owner for an agreement")
         }
+        guard !diff else { return }
         StandardStreams.note("""
             the import may reject more: a dry run cannot check unique values, code lists, every long key, or your \
             rights to each record and field

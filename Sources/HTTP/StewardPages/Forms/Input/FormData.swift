@@ -45,7 +45,8 @@ struct FormData: Sendable {
         set { self[all: name] = newValue.isEmpty ? [] : [newValue] }
     }
 
-    private static func plain(_ value: String) -> String {
+    /// The text as a form returns it.
+    static func plain(_ value: String) -> String {
         let lines: [ArraySlice<UInt8>] = Array(value.utf8).split { $0 < 0x20 || $0 == 0x7F }
         let text = String(decoding: Array(lines.joined(separator: [UInt8(ascii: " ")])), as: UTF8.self)
         return TextRules.isNFC(text) ? text : TextRules.normalised(text)

@@ -1,0 +1,37 @@
+# shellcheck shell=bash
+# Sourced by the scripts that build .NET projects. Puts SDK 8 on the PATH, and installs it if there is none.
+checkout=$(cd "$(dirname "${BASH_SOURCE[0]}")/../../.." && pwd)
+output=$checkout/.build-dotnet
+mkdir -p "$output/home"
+export DOTNET_CLI_HOME=$output/home DOTNET_NOLOGO=1 DOTNET_LTTNG=0 DOTNET_GENERATE_ASPNET_CERTIFICATE=false
+# A build contacts nobody, and leaves no server running.
+export DOTNET_CLI_TELEMETRY_OPTOUT=1 DOTNET_CLI_WORKLOAD_UPDATE_NOTIFY_DISABLE=true
+export MSBUILDDISABLENODEREUSE=1 UseSharedCompilation=false
+
+install_sdk() (
+    flock 9
+    [ ! -d "$DOTNET_ROOT/sdk" ] || return 0
+    command -v micromamba >/dev/null || {
+        printf '%s: the .NET SDK 8 is missing\n  try: install it, or micromamba, which then fetches it\n' "$0"
+        return 69
+    }
+    micromamba create --quiet --yes --prefix "$output/sdk" --override-channels -c conda-forge dotnet-sdk=8
+) 9>"$output/lock" >&2 </dev/null
+
+# build PROJECT: compiles the project in this directory to $output/bin/NAME/release, unless no source has changed.
+build() (
+    flock 9
+    stamp=$output/built-$(basename "$1")
+    sources=$(find "$checkout/Sources/Clients/DotNet/"{src,Directory.Build.props,.editorconfig} "$1" -type f \
+        -exec sha256sum {} + | sort)
+    [ "$sources" != "$(cat "$stamp" 2>/dev/null)" ] || return 0
+    # Profiling only slows a compiler that runs once.
+    export DOTNET_TieredPGO=0
+    dotnet build "$1" --configuration Release --verbosity quiet -maxCpuCount:1 && echo "$sources" >"$stamp"
+) 9>"$output/lock" >&2 </dev/null
+
+if ! grep -q '^8\.' <<<"$(dotnet --list-sdks 2>/dev/null)"; then
+    export DOTNET_ROOT=$output/sdk/lib/dotnet
+    export PATH=$DOTNET_ROOT:$PATH
+    install_sdk
+fi

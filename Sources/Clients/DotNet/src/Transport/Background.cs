@@ -1,0 +1,41 @@
+namespace Kho.Transport;
+
+/// <summary>Starts work that belongs to the client, and so inherits no trace or other context from a call.</summary>
+internal static class Background
+{
+    public static Task<T> Run<T>(Func<Task<T>> work)
+    {
+        using var suppression = ExecutionContext.SuppressFlow();
+        var task = Task.Run(work);
+        // Every waiting call may be gone when the task fails. That must not raise UnobservedTaskException.
+        task.ContinueWith(
+            failed => failed.Exception, CancellationToken.None, TaskContinuationOptions.OnlyOnFaulted,
+            TaskScheduler.Default);
+        return task;
+    }
+
+    /// <summary>Repeats an action until the timer is disposed. Two runs never overlap.</summary>
+    public static Timer Repeat(TimeSpan period, Action action)
+    {
+        using var suppression = ExecutionContext.SuppressFlow();
+        var running = 0;
+        return new Timer(Tick, null, period, period);
+
+        void Tick(object? state)
+        {
+            if (Interlocked.Exchange(ref running, 1) == 1) return;
+            try
+            {
+                action();
+            }
+            catch (OutOfMemoryException)
+            {
+                // An exception in a timer ends the process. The next tick tries again.
+            }
+            finally
+            {
+                Volatile.Write(ref running, 0);
+            }
+        }
+    }
+}

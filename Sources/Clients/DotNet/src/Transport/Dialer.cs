@@ -1,0 +1,126 @@
+using System.Globalization;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Authentication;
+using System.Security.Cryptography.X509Certificates;
+using Kho.Wire;
+
+namespace Kho.Transport;
+
+/// <summary>Opens connections: TCP, mutual TLS 1.3, the check of the node's identity, and the greeting.</summary>
+internal sealed class Dialer(KhoClientOptions options)
+{
+    private static readonly SslApplicationProtocol Protocol = new("kho/1");
+
+    private readonly ReadOnlyMemory<byte> _hello = Request
+        .Hello([Frame.Version], Features.All, Limits.FrameBytes, options.ProgramName, options.ProgramVersion)
+        .ToFrame(Opcode.Hello, 0);
+
+    /// <summary>Parses <c>host:port</c> or <c>[::1]:port</c>. Returns null for anything else.</summary>
+    public static DnsEndPoint? Parse(string address)
+    {
+        var colon = address.LastIndexOf(':');
+        var host = address[..Math.Max(colon, 0)];
+        if (host is ['[', .. var inner, ']']) host = inner;
+        else if (host.Contains(':')) return null;
+        var hasPort = ushort.TryParse(
+            address.AsSpan(colon + 1), NumberStyles.None, CultureInfo.InvariantCulture, out var port);
+        return hasPort && port > 0 && Uri.CheckHostName(host) != UriHostNameType.Unknown ? new(host, port) : null;
+    }
+
+    /// <summary>Returns a greeted connection. Every failure is a <see cref="KhoException"/>.</summary>
+    public async Task<Connection> DialAsync(string address, Identity identity, TimeSpan timeMax)
+    {
+        var endpoint = Parse(address)!;
+        using var timeout = new CancellationTokenSource(Clock.Min(timeMax, options.ConnectTimeout));
+        IDisposable? owned = null;
+        try
+        {
+            var socket = new Socket(SocketType.Stream, ProtocolType.Tcp);
+            owned = socket;
+            await socket.ConnectAsync(endpoint, timeout.Token).ConfigureAwait(false);
+            Configure(socket);
+            var tls = new SslStream(new NetworkStream(socket, ownsSocket: true));
+            owned = tls;
+            var connection = new Connection(tls, options.SilenceTimeout)
+            {
+                Address = address,
+                Identity = identity,
+                Authority = await AuthenticateAsync(tls, endpoint.Host, identity, timeout.Token).ConfigureAwait(false),
+            };
+            await connection.GreetAsync(_hello, timeout.Token).ConfigureAwait(false);
+            owned = null;
+            return connection;
+        }
+        catch (Exception error) when (error is not KhoException)
+        {
+            var reason = timeout.IsCancellationRequested ? "no greeting in time" : error.GetBaseException().Message;
+            throw Errors.Unavailable(reason, Retry.Elsewhere);
+        }
+        finally
+        {
+            owned?.Dispose();
+        }
+    }
+
+    /// <summary>Keepalive stops a firewall from dropping an idle connection, and finds a node that is gone.</summary>
+    public static void Configure(Socket socket)
+    {
+        const int IdleSeconds = 60;
+        const int IntervalSeconds = 10;
+        const int Probes = 3;
+        socket.NoDelay = true;
+        socket.SetSocketOption(SocketOptionLevel.Socket, SocketOptionName.KeepAlive, true);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveTime, IdleSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveInterval, IntervalSeconds);
+        socket.SetSocketOption(SocketOptionLevel.Tcp, SocketOptionName.TcpKeepAliveRetryCount, Probes);
+    }
+
+    /// <summary>Does the handshake, and returns the thumbprint of the node's authority.</summary>
+    private static async Task<string> AuthenticateAsync(
+        SslStream tls, string host, Identity identity, CancellationToken cancellation)
+    {
+        var authority = "";
+        string? fault = null;
+        var settings = new SslClientAuthenticationOptions
+        {
+            TargetHost = host,
+            EnabledSslProtocols = SslProtocols.Tls13,
+            ApplicationProtocols = [Protocol],
+            ClientCertificateContext = identity.Context,
+            CertificateChainPolicy = identity.ChainPolicy(),
+            // A resumed session would keep the certificate from before a renewal.
+            AllowTlsResume = false,
+            RemoteCertificateValidationCallback = (_, certificate, chain, errors) =>
+            {
+                fault = Fault(certificate as X509Certificate2, errors, host, identity);
+                if (fault is null) authority = chain!.ChainElements[^1].Certificate.Thumbprint;
+                return fault is null;
+            },
+        };
+        try
+        {
+            await tls.AuthenticateAsClientAsync(settings, cancellation).ConfigureAwait(false);
+        }
+        catch (AuthenticationException) when (fault is not null)
+        {
+            throw Errors.Unavailable($"the server's certificate {fault}", Retry.Never);
+        }
+        if (tls.NegotiatedApplicationProtocol != Protocol) throw new IOException("the server does not speak kho/1");
+        return authority;
+    }
+
+    private static string? Fault(X509Certificate2? certificate, SslPolicyErrors errors, string host, Identity own)
+    {
+        if (certificate is null || (errors & ~SslPolicyErrors.RemoteCertificateNameMismatch) != 0)
+        {
+            return $"is not valid now, or was not issued to a server by an authority in {own.Files.Authority}";
+        }
+        // The common name is the node's name, which must not pass for a host.
+        if (!certificate.MatchesHostname(host, allowCommonName: false)) return $"is not for the host {host}";
+        return CertificateName.Of(certificate) is { Role: "node" } name && name.Cluster == own.Name.Cluster
+            ? null
+            : $"does not belong to a node of cluster {own.Name.Cluster}";
+    }
+}

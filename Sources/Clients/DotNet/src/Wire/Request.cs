@@ -1,0 +1,104 @@
+namespace Kho.Wire;
+
+/// <summary>A request that can be sent on any connection (protocol, section 8).</summary>
+/// <param name="Opcode">Its kind.</param>
+/// <param name="WriteBody">Writes what follows the handle. It is called for each attempt.</param>
+/// <param name="Needs">Features without which a node would misread the request.</param>
+internal sealed record Request(Opcode Opcode, Action<BodyWriter> WriteBody, Features Needs = Features.None)
+{
+    public static Request OpenSession { get; } = new(Opcode.OpenSession, _ => { });
+
+    public bool IsWrite => AnswerTo(Opcode) == Opcode.Written;
+
+    public BodyWriter Encode(uint handle)
+    {
+        var body = new BodyWriter().U32(handle);
+        WriteBody(body);
+        return body;
+    }
+
+    public static Opcode AnswerTo(Opcode request) =>
+        request is >= Opcode.Put and <= Opcode.Batch ? Opcode.Written : (Opcode)((byte)request | 0x80);
+
+    public static BodyWriter Hello(byte[] versions, Features features, int frameBytes, string name, string version) =>
+        new BodyWriter().Raw("KHO/"u8).U8((byte)versions.Length).Raw(versions).I64((long)features).I32(frameBytes)
+            .String16(name).String16(version);
+
+    public static BodyWriter Bind(string token) => new BodyWriter().String16(token);
+
+    public static BodyWriter Ping(long number) => new BodyWriter().I64(number);
+
+    public static BodyWriter ScanCredit(ushort batches) => new BodyWriter().U16(batches);
+
+    public static Request Describe(Preamble preamble, string code, uint after) =>
+        new(Opcode.Describe, body => preamble.Write(body).String16(code).U32(after));
+
+    public static Request Get(Preamble preamble, byte[] key) =>
+        new(Opcode.Get, body => preamble.Write(body).Bytes16(key));
+
+    public static Request MultiGet(Preamble preamble, byte[][] keys) => new(Opcode.MultiGet, body =>
+    {
+        preamble.Write(body).U16(keys.Length);
+        foreach (var key in keys) body.Bytes16(key);
+    });
+
+    public static Request Count(Preamble preamble, Selection selection, ReadOnlyMemory<byte> token, string group)
+    {
+        return new(Opcode.Count, WriteCount, group.Length > 0 ? Features.OrdersAndGroups : Features.None);
+
+        void WriteCount(BodyWriter body)
+        {
+            selection.Write(preamble.Write(body)).Bytes16(token.Span);
+            if (group.Length > 0) body.String16(group);
+        }
+    }
+
+    public static Request Scan(
+        Preamble preamble, Selection selection, uint limit, ReadOnlyMemory<byte> token, string order,
+        ushort batchRecords = 0, ushort credit = Limits.ScanCredit)
+    {
+        var needs = order.Length > 0 ? Features.OrdersAndGroups : Features.None;
+        if (order.Replace(" ", "").StartsWith("vi(", StringComparison.OrdinalIgnoreCase)) needs |= Features.Alphabet;
+        return new(Opcode.Scan, WriteScan, needs);
+
+        void WriteScan(BodyWriter body)
+        {
+            selection.Write(preamble.Write(body)).U32(limit).U16(batchRecords).U16(credit).Bytes16(token.Span);
+            if (order.Length > 0) body.String16(order);
+        }
+    }
+
+    /// <summary>The wait is a function, because a retry asks only for the rest of it.</summary>
+    public static Request Watch(
+        Preamble preamble, byte[] prefix, bool fromNow, Func<int> waitMilliseconds, int rows,
+        ReadOnlyMemory<byte> position)
+    {
+        return new(Opcode.Watch, WriteWatch, Features.Watch);
+
+        void WriteWatch(BodyWriter body) =>
+            preamble.Write(body).Bytes16(prefix).Bool(fromNow).U16(waitMilliseconds()).U16(rows).Bytes16(position.Span);
+    }
+
+    public static Request Write(
+        Preamble preamble, long session, long sequence, Operation[] operations, long describedAt)
+    {
+        var opcode = operations.Length > 1 ? Opcode.Batch : operations[0].Kind switch
+        {
+            OperationKind.Put => Opcode.Put,
+            OperationKind.Update => Opcode.Update,
+            _ => Opcode.Delete,
+        };
+        var erases = operations.Any(operation => operation.Kind == OperationKind.Erase);
+        return new(opcode, WriteOperations, erases ? Features.Erasure : Features.None);
+
+        void WriteOperations(BodyWriter body)
+        {
+            preamble.Write(body).I64(session).I64(sequence).U16(operations.Length);
+            foreach (var operation in operations) operation.Write(body);
+            if (describedAt != 0) body.I64(describedAt);
+        }
+    }
+
+    public static Request Steward(string endUser, string method, object? document) =>
+        new(Opcode.Steward, body => Document.Write(body.String16(endUser).String16(method), document));
+}

@@ -1,0 +1,110 @@
+using System.Globalization;
+using static System.Globalization.CultureInfo;
+
+namespace Kho.Wire;
+
+/// <summary>Encodes an application's value as the kind of its field.</summary>
+internal static class ValueEncoder
+{
+    /// <summary>Parsing a longer text as a <see cref="decimal"/> could round it.</summary>
+    private const int DecimalCharactersMax = 28;
+
+    private static readonly string[] TimestampFormats =
+        ["yyyy-MM-dd'T'HH:mm:ss.FFFFFFF'Z'", "yyyy-MM-dd'T'HH:mm:ss.FFFFFFFzzz"];
+
+    /// <summary>Writes a field of a write, or throws INVALID_REQUEST if the value does not fit it.</summary>
+    public static void Write(BodyWriter body, KhoField field, object? value)
+    {
+        body.U16(field.Number);
+        if (value is null or DBNull)
+        {
+            body.U8(0).I32(-1);
+            return;
+        }
+        try
+        {
+            var content = Content(new BodyWriter(), field, value).Body;
+            if (content.Length > Limits.RecordBytes) throw Errors.Invalid($"field {field.Name} exceeds 1 MiB");
+            body.U8((byte)field.Kind).Bytes32(content.Span);
+        }
+        catch (Exception error) when (error is InvalidCastException or FormatException or OverflowException)
+        {
+            // The cause is dropped, because its message may quote the value.
+            throw Errors.Invalid($"field {field.Name} takes {Expected(field)}, not this {value.GetType().Name}");
+        }
+    }
+
+    private static BodyWriter Content(BodyWriter body, KhoField field, object value) => field.Kind switch
+    {
+        KhoFieldKind.Bool => body.Bool((bool)value),
+        KhoFieldKind.Int64 => body.I64(Unscaled(value, 0)),
+        KhoFieldKind.Double => body.I64(BitConverter.DoubleToInt64Bits(Finite(value))),
+        KhoFieldKind.Decimal => body.U8((byte)field.Scale).I64(Unscaled(value, field.Scale)),
+        KhoFieldKind.Date => body.I32(Date(value).DayNumber - ValueDecoder.EpochDay),
+        KhoFieldKind.Timestamp => body.I64(Milliseconds(value)),
+        KhoFieldKind.String => body.Raw(Texts.Encode(Texts.Normalize((string)value))),
+        KhoFieldKind.Bytes => body.Raw(value is string digits ? Convert.FromHexString(digits) : (byte[])value),
+        _ => List(body, [.. (IEnumerable<string?>)value]),
+    };
+
+    private static bool IsExactNumber(object value) =>
+        value is sbyte or byte or short or ushort or int or uint or long or ulong or decimal;
+
+    private static long Unscaled(object value, int scale)
+    {
+        var number = value switch
+        {
+            string { Length: <= DecimalCharactersMax } text =>
+                decimal.Parse(text, NumberStyles.AllowLeadingSign | NumberStyles.AllowDecimalPoint, InvariantCulture),
+            double binary when (double)(decimal)binary == binary => (decimal)binary,
+            _ when IsExactNumber(value) => Convert.ToDecimal(value, InvariantCulture),
+            _ => throw new InvalidCastException(),
+        };
+        if (decimal.Round(number, scale) != number) throw new OverflowException();
+        for (var place = 0; place < scale; place++) number *= 10;
+        return (long)number;
+    }
+
+    private static double Finite(object value)
+    {
+        var number = value is float || IsExactNumber(value) ? Convert.ToDouble(value, InvariantCulture) : (double)value;
+        return double.IsFinite(number) ? number : throw new OverflowException();
+    }
+
+    private static DateOnly Date(object value) =>
+        value is string text ? DateOnly.ParseExact(text, "yyyy-MM-dd", InvariantCulture) : (DateOnly)value;
+
+    private static long Milliseconds(object value)
+    {
+        var time = value switch
+        {
+            string text =>
+                DateTimeOffset.ParseExact(text, TimestampFormats, InvariantCulture, DateTimeStyles.AssumeUniversal),
+            DateTime { Kind: not DateTimeKind.Unspecified } zoned => new DateTimeOffset(zoned.ToUniversalTime()),
+            _ => (DateTimeOffset)value,
+        };
+        if (time.Ticks % TimeSpan.TicksPerMillisecond != 0) throw new OverflowException();
+        return time.ToUnixTimeMilliseconds();
+    }
+
+    private static BodyWriter List(BodyWriter body, string?[] texts)
+    {
+        if (texts.Length > Limits.ListElements) throw new OverflowException();
+        body.U16(texts.Length);
+        foreach (var text in texts) body.String16(Texts.Normalize(text ?? throw new InvalidCastException()));
+        return body;
+    }
+
+    private static string Expected(KhoField field) => field.Kind switch
+    {
+        KhoFieldKind.Bool => "a bool",
+        KhoFieldKind.Int64 => "a whole number of 64 bits",
+        KhoFieldKind.Double => "a finite number",
+        KhoFieldKind.Decimal => $"a number of 18 digits with at most {field.Scale} places, or its text",
+        KhoFieldKind.Date => "a DateOnly, or a text such as 2026-12-31",
+        KhoFieldKind.Timestamp => "a DateTimeOffset in whole milliseconds, or a text such as 2026-12-31T08:00:00Z",
+        KhoFieldKind.String => "a string",
+        KhoFieldKind.Bytes => "a byte[], or hexadecimal digits",
+        _ => "at most 4,096 strings of at most 65,535 bytes",
+    };
+}

@@ -1,0 +1,77 @@
+using System.Security.Cryptography.X509Certificates;
+
+namespace Kho.Tests;
+
+/// <summary>Whom the client trusts, and how it reloads its files.</summary>
+internal static class CertificateTests
+{
+    public static async Task OnlyANodeOfTheClusterIsGreeted()
+    {
+        using var test = new Fixture();
+        X509Certificate2[] wrong =
+        [
+            new Authority().Issue(Authority.Node),
+            test.Authority.Issue(Authority.Gateway),
+            test.Authority.Issue("kho://other/node/-/q"),
+            test.Authority.Issue(Authority.Node, hasHost: false),
+            test.Authority.Issue(Authority.Node, days: -1),
+        ];
+        foreach (var certificate in wrong)
+        {
+            test.Node.Certificate = certificate;
+            var error = await Check.FailsAsync(KhoErrorCode.Unavailable, test.GetAsync());
+            Check.That(error.Message.Contains("the server's certificate"), error.Message);
+        }
+        Check.Equal(0, test.Node[Opcode.Hello].Length);
+    }
+
+    public static async Task ARenewedCertificateIsUsed()
+    {
+        using var test = new Fixture();
+        await test.GetAsync();
+        var renewed = test.Install(test.Authority.Issue(Authority.Gateway));
+        await test.ReadUntilAsync(() => test.Node[Opcode.Get][^1].Thumbprint == renewed);
+    }
+
+    public static async Task ARevokedCertificateIsReplacedIfThereIsANewOne()
+    {
+        using var test = new Fixture();
+        var revoked = Received.Refusal(KhoErrorCode.Unauthenticated, ErrorClass.Unauthenticated, 0, "it was revoked");
+        test.Node.Script(Opcode.Bind, revoked, (_ => test.Install(test.Authority.Issue(Authority.Gateway))) + revoked);
+        await Check.FailsAsync(KhoErrorCode.Unauthenticated, test.GetAsync());
+        await test.GetAsync();
+    }
+
+    public static void UnfitFilesAreNotUsed()
+    {
+        Action<Fixture>[] mistakes =
+        [
+            test => test.Install(test.Authority.Issue("kho://test/gateway/agency/other")),
+            test => test.Install(test.Authority.Issue(Authority.Gateway, days: -1)),
+            test => test.Install(new Authority().Issue(Authority.Gateway)),
+            test => File.Delete(test.Options.KeyPath),
+            test => File.AppendAllText(test.Options.AuthorityPath, "\n-----BEGIN CERTIFICATE-----\nMIIB"),
+            test => File.WriteAllText(
+                test.Options.CertificatePath, test.Authority.Issue(Authority.Gateway).ExportCertificatePem()),
+        ];
+        foreach (var mistake in mistakes)
+        {
+            using var test = new Fixture();
+            var files = test.Connector.Files;
+            var before = files.Reload();
+            mistake(test);
+            Check.That(files.Reload() == before && files.Fault is not null);
+        }
+    }
+
+    public static async Task AConnectionEndsWithItsAuthority()
+    {
+        using var test = new Fixture();
+        await test.GetAsync();
+        var next = new Authority();
+        test.Install(next.Issue(Authority.Gateway));
+        File.WriteAllText(test.Options.AuthorityPath, next.Certificate.ExportCertificatePem());
+        test.Connector.Maintain(Clock.Now);
+        await Check.FailsAsync(KhoErrorCode.Unavailable, test.GetAsync());
+    }
+}

@@ -1,0 +1,94 @@
+using System.Collections.Concurrent;
+using System.Net;
+using System.Net.Security;
+using System.Net.Sockets;
+using System.Security.Cryptography.X509Certificates;
+
+namespace Kho.Tests;
+
+/// <summary>A node on the loopback address. It records all frames, and answers normally unless scripted.</summary>
+/// <remarks>Its one dataset has one field, <c>name</c>, whose value equals the record's key.</remarks>
+internal sealed class ScriptedNode : IDisposable
+{
+    private static int _lastPort = 22_000;
+
+    private readonly TcpListener _listener = Listen();
+    private readonly ConcurrentQueue<Received> _received = new();
+    private readonly ConcurrentDictionary<Opcode, ConcurrentQueue<Action<Received>>> _scripts = new();
+
+    public ScriptedNode(X509Certificate2 certificate)
+    {
+        Certificate = certificate;
+        Address = _listener.LocalEndpoint.ToString()!;
+        _ = AcceptAsync();
+    }
+
+    public string Address { get; }
+    public X509Certificate2 Certificate { get; set; }
+    public Features Features { get; set; } = Features.All;
+    public uint Streams { get; set; } = 4_096;
+    public uint Handles { get; set; } = 1_024;
+    public uint SessionAnswers { get; set; } = 1_024;
+    public Guid Cluster { get; set; }
+    public string[] Others { get; set; } = [];
+    public bool IsImpaired { get; set; }
+    public long Policy { get; set; } = 1;
+    public int FieldNumber { get; set; } = 1;
+
+    /// <summary>Handles the frames that have no script.</summary>
+    public Action<Received> Otherwise { get; set; } = request => request.Answer();
+
+    /// <summary>The frames of this kind that have arrived.</summary>
+    public Received[] this[Opcode opcode] => [.. _received.Where(request => request.Frame.Opcode == opcode)];
+
+    /// <summary>Handles the next frames of this kind, one with each action.</summary>
+    public void Script(Opcode opcode, params Action<Received>[] actions) => _scripts[opcode] = new(actions);
+
+    public void Dispose() => _listener.Dispose();
+
+    // No port is used twice, or by an outgoing connection, so a stopped node stays unreachable.
+    private static TcpListener Listen()
+    {
+        while (true)
+        {
+            var listener = new TcpListener(IPAddress.Loopback, ++_lastPort);
+            try
+            {
+                listener.Start();
+                return listener;
+            }
+            catch (SocketException error) when (error.SocketErrorCode == SocketError.AddressAlreadyInUse)
+            {
+                listener.Dispose();
+            }
+        }
+    }
+
+    private async Task AcceptAsync()
+    {
+        while (true) _ = ServeAsync(await _listener.AcceptTcpClientAsync());
+    }
+
+    private async Task ServeAsync(TcpClient client)
+    {
+        client.NoDelay = true;
+        using var tls = new SslStream(client.GetStream());
+        await tls.AuthenticateAsServerAsync(new SslServerAuthenticationOptions
+        {
+            ServerCertificateContext = SslStreamCertificateContext.Create(Certificate, null, offline: true),
+            ApplicationProtocols = [new("kho/1")],
+            ClientCertificateRequired = true,
+            RemoteCertificateValidationCallback = (_, certificate, _, _) => certificate is not null,
+        });
+        var frames = new FrameReader(tls);
+        var thumbprint = tls.RemoteCertificate!.GetCertHashString();
+        while (true)
+        {
+            var request = new Received(this, tls, thumbprint, await frames.ReadAsync(Limits.FrameBytes, default));
+            var script = _scripts.GetValueOrDefault(request.Frame.Opcode);
+            var handle = script is not null && script.TryDequeue(out var next) ? next : Otherwise;
+            _received.Enqueue(request);
+            handle(request);
+        }
+    }
+}

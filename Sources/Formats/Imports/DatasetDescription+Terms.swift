@@ -1,0 +1,32 @@
+import Core
+import KhoClient
+import Tabular
+
+/// What follows from `importTerms`. Without them, only a node knows what the writer may do.
+extension DatasetDescription {
+    /// The fields that the caller may write, in some records at the least.
+    package var writable: FieldMask { importTerms.map { FieldMask($0.writable) } ?? .all }
+
+    /// Whether the caller may add and delete records.
+    package var writesWhole: Bool { importTerms?.writesWhole ?? true }
+
+    /// That of the caller's workbooks for editing.
+    package var versionKey: VersionKey? { importTerms.map { VersionKey($0.versionKey) } }
+
+    /// The fields of which a key is made, if a file has no column for it.
+    package var keyParts: [FieldDefinition] { (importTerms?.keyParts ?? []).compactMap(schemaWithPausedFields.field) }
+
+    /// Whether a value that comes from this dataset could reach more readers in the other one, or go unlogged there.
+    package func isMoreRestricted(than other: DatasetDescription) -> Bool {
+        func highest(_ dataset: DatasetDescription) -> Sensitivity {
+            dataset.schema.fields.map(\.sensitivity).reduce(dataset.hasPersonalKey ? .personal : .public, max)
+        }
+        return sharing.rawValue > other.sharing.rawValue || hasPersonalKey && !other.hasPersonalKey
+            || highest(self) > highest(other)
+            || schema.fields.contains { own in
+                other.schema.fields.contains {
+                    ($0.name == own.name || $0.title == own.title) && $0.sensitivity < own.sensitivity
+                }
+            }
+    }
+}

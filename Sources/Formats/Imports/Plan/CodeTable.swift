@@ -1,0 +1,102 @@
+import Core
+import Inference
+import KhoClient
+import Synchronization
+
+/// The codes of a dataset's fields, and their names. It leaves out a list that is personal, too long, or that the writer
+/// may not scan: there only a node finds an unknown code.
+package struct CodeTable: Sendable {
+    /// Texts are in NFC, so equal strings are equal bytes.
+    struct List: Sendable {
+        private(set) var codes: Set<String> = []
+        /// By name in lower case.
+        fileprivate var named: [String: [String]] = [:]
+        /// Of a list that names itself, the codes that the file may add.
+        var coming: KeyHashes?
+
+        mutating func add(_ code: String, names: [String]) {
+            codes.insert(code)
+            for name in Set(names.map { $0.lowercased() }) { named[name, default: []].append(code) }
+        }
+
+        fileprivate func has(_ code: String) -> Bool { codes.contains(code) || coming?.contains(code.utf8) == true }
+    }
+
+    static let codesMax: Int = 100_000
+
+    var lists: [FieldID: List] = [:]
+
+    /// The values, with its code for each name that only one code has.
+    package func withCodes(_ values: [(FieldID, Value)]) -> [(FieldID, Value)] {
+        values.map { field, value in
+            guard let list = lists[field], case .string(let text) = value, !list.has(text),
+                let codes = list.named[text.lowercased()], codes.count == 1
+            else { return (field, value) }
+            return (field, .string(codes[0]))
+        }
+    }
+
+    /// Why the value is no code of its field; nil if it is one, or if that is unknown.
+    package func fault(of value: Value, in field: FieldID) -> String? {
+        guard let list = lists[field], case .string(let text) = value, !list.has(text) else { return nil }
+        return list.named[text.lowercased()] == nil
+            ? SchemaRule.notInCodeList.text : "several codes have this name: write the code"
+    }
+}
+
+extension CodeTable {
+    /// Reads the lists, with their names.
+    package init(of dataset: DatasetDescription, by client: KhoClient) async {
+        var options = ImportOptions()
+        options.takesNames = true
+        options.fileKeys = KeyHashes()
+        self = await CodeTableReader(client: client, dataset: dataset, options).table()
+    }
+}
+
+/// Reads an import's `CodeTable` once, when the first batch needs it.
+final class CodeTableReader: Sendable {
+    private let client: KhoClient
+    private let dataset: DatasetDescription
+    private let options: ImportOptions
+    private let reading: Mutex<Task<CodeTable, Never>?> = Mutex(nil)
+
+    init(client: KhoClient, dataset: DatasetDescription, _ options: ImportOptions) {
+        self.client = client
+        self.dataset = dataset
+        self.options = options
+    }
+
+    func table() async -> CodeTable {
+        await reading.withLock { reading in
+            let task = reading ?? Task { await self.read() }
+            reading = task
+            return task
+        }.value
+    }
+
+    private func read() async -> CodeTable {
+        var table = CodeTable()
+        for (field, id) in dataset.schema.codeLists where id != dataset.id || options.fileKeys != nil {
+            table.lists[field] = try? await list(id)
+            if id == dataset.id { table.lists[field]?.coming = options.fileKeys }
+        }
+        return table
+    }
+
+    private func list(_ id: DatasetID) async throws(KhoError) -> CodeTable.List? {
+        // A partial reader may know further codes by `get`.
+        guard let described = try await client.describe(id), described.actions.contains(.scan), !described.hasPersonalKey,
+            described.summary?.figures != nil || described.sharing != .sharedOnRequest
+        else { return nil }
+        let fields = described.schema.fields.filter { $0.sensitivity < .personal && options.takesNames }
+        let names = [false, true].compactMap { fields.nameField(inEnglish: $0)?.id }
+        var list = CodeTable.List()
+        let reading = ReadOptions(fields: names, context: options.context, deadline: options.timeout)
+        for try await record in client.scan(id, Selection(), reading) {
+            guard list.codes.count < CodeTable.codesMax else { return nil }
+            list.add(String(decoding: record.key, as: UTF8.self), names: names.compactMap { record[$0]?.text })
+        }
+        return list
+    }
+}

@@ -1,0 +1,68 @@
+import Core
+import Inference
+import KhoClient
+import Tabular
+
+/// The changes of a plan in a temporary file, so that a later import sends exactly these. Owned by one task.
+///
+/// The file has blocks of `length u32 | change …`, and a change is `kind u8 | line u64 | operation | operation`. The
+/// second operation carries the old values. Only the process that wrote the file reads it.
+package final class StoredChanges: RecordSource {
+    private let input: InputFile
+    private let chosen: Set<Int>
+    private var offset: Int = 0
+    private var rest: ArraySlice<RecordChange> = []
+
+    /// - Parameter chosen: the lines whose conflicts are to be written.
+    package init(_ input: InputFile, writing chosen: Set<Int> = []) {
+        self.input = input
+        self.chosen = chosen
+    }
+
+    /// The bytes to append to the file.
+    package static func block(of changes: [RecordChange]) -> [UInt8] {
+        var body = ByteWriter()
+        for change in changes {
+            body.write(change.kind.rawValue)
+            body.write(UInt64(change.line))
+            change.operation.encode(into: &body)
+            WriteOperation(kind: .put, dataset: DatasetID(0), key: [], fields: change.old).encode(into: &body)
+        }
+        var out = ByteWriter(capacity: body.count + 4)
+        out.write32(body.bytes)
+        return out.bytes
+    }
+
+    /// The changes of the next block; nil at the end.
+    package func nextBlock() throws(FileRefusal) -> [RecordChange]? {
+        guard offset < input.size else { return nil }
+        let length = try input.bytes(at: offset, count: 4).reduce(0) { $0 << 8 | Int($1) }
+        let bytes = try input.bytes(at: offset + 4, count: length)
+        offset += 4 + length
+        do throws(DecodingError) {
+            return try bytes.reading { reader throws(DecodingError) in
+                var changes: [RecordChange] = []
+                while !reader.isAtEnd {
+                    changes.append(
+                        RecordChange(
+                            kind: RecordChange.Kind(rawValue: try reader.readUInt8()) ?? .outdated,
+                            line: Int(clamping: try reader.readUInt64()), operation: try WriteOperation(from: &reader),
+                            old: try WriteOperation(from: &reader).fields))
+                }
+                return changes
+            }
+        } catch { throw FileRefusal("the file changed while it was read") }
+    }
+
+    /// The next change that is to be written.
+    package func next() throws(FileRefusal) -> (line: Int, outcome: RecordMapping.Outcome)? {
+        while true {
+            while let change = rest.popFirst() {
+                guard change.kind.needsChoice ? chosen.contains(change.line) : change.kind != .outdated else { continue }
+                return (change.line, .record(change.record))
+            }
+            guard let block = try nextBlock() else { return nil }
+            rest = block[...]
+        }
+    }
+}

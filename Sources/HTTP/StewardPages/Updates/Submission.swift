@@ -1,0 +1,42 @@
+import HTTPGateway
+import Imports
+import Inference
+import KhoClient
+import Tabular
+
+/// What a clerk has sent to be checked.
+struct Submission: Sendable {
+    enum Content: Sendable {
+        case file(UploadedFile)
+        /// From the form of one record.
+        case row(MappedRecord, VersionColumn?)
+    }
+
+    let content: Content
+    /// Whether the records that a file lacks are to go.
+    var removesOthers: Bool = false
+    /// Her purpose, if she has come from a table of personal data.
+    var purpose: RequestContext?
+    /// The query of the table from which she has come.
+    var back: String = ""
+
+    var isFile: Bool { if case .file = content { true } else { false } }
+
+    /// For the disclosure log, which has the records that the check reads.
+    var context: RequestContext {
+        purpose ?? RequestContext(purpose: HTTPGateway.Words.of(.vietnamese).say("Update from a file"))
+    }
+}
+
+/// The row of a form, as an import reads it.
+final class SingleRow: RecordSource {
+    let versionColumn: VersionColumn?
+    private var row: MappedRecord?
+
+    init(_ row: MappedRecord, _ column: VersionColumn?) {
+        self.row = row
+        versionColumn = column
+    }
+
+    func next() -> (line: Int, outcome: RecordMapping.Outcome)? { row.take().map { ($0.line, .record($0)) } }
+}

@@ -1,0 +1,137 @@
+import Core
+import Harness
+import KhoClient
+import TestSupport
+import Testing
+
+/// Versions, the form of one record, and writers that see only a part, on the pages and with `kho import`.
+@Suite(.serialized, StewardOffice.Scope()) struct EditingTests {
+    private let office: StewardOffice
+    private let clerk: Person
+
+    init() async throws {
+        office = try StewardOffice.shared()
+        let clerks = [("owner", "owner"), ("owner", "colleague"), ("health", "health")]
+        try office.apply(clerks.map { "- {kind: principal, agency: \($0), code: \($1), clerk: true}" }.joined(separator: "\n"))
+        clerk = try await office.clerk("owner", records: "write")
+    }
+
+    private func stored(_ dataset: String) async throws -> [String: [String]] {
+        var all: [String: [String]] = [:]
+        for try await record in try office.client("owner").dataset(dataset).scan() {
+            all[record.key] = record.fields.map { $0.value.text ?? "" }
+        }
+        return all
+    }
+
+    /// The exit status of `kho import`, and all that it has printed.
+    private func imported(_ file: [UInt8], _ words: String..., as name: String = "owner") throws -> (status: Int32, text: String) {
+        let path = office.cluster.folder + "/sent.csv"
+        try FileAccess.replace(path, file)
+        let result = try office.cluster.run(["import", "-f", path] + words, as: name)
+        return (result.status, result.output + result.errors)
+    }
+
+    @Test func twoClerksKeepTheirWorkAndNoDeletedRecordReturns() async throws {
+        try office.load("kin", ["key,finding", "A1,a", "A2,b", "A3,c", "A4,d", "A5,e"])
+        var first = try await EditedSheet(of: "kin", by: clerk)
+        var second = first
+        first.rows[0][1] = "=first"
+        first.rows[4] = ["", "", first.rows[4][2]]
+        first.rows.append(["A6", "new", ""])
+        try await clerk.upload(first.csv, to: "kin", others: "delete").commit(["deletions": ["1"]])
+        second.rows[1][1] = "second"
+        let colleague = Person(port: clerk.port, token: try office.token("colleague"))
+        try await colleague.upload(second.csv, to: "kin", others: "delete").commit()
+        let both = ["A1": ["=first"], "A2": ["second"], "A3": ["c"], "A4": ["d"], "A6": ["new"]]
+        #expect(try await stored("kin") == both)
+        #expect(try await clerk.get("/en/datasets/kin/records.csv").html.contains("'=first"))
+
+        #expect(try imported(second.csv, "kin", "--mirror").status == 0)
+        second.rows[0][1] = "late"
+        second.rows[4][1] = "back"
+        let plan = try imported(second.csv, "kin", "--diff", "-o", "csv")
+        #expect(plan.status == 65 && plan.text.contains("gone,6,A5,finding,,back") && plan.text.contains("conflict,2,A1"))
+        #expect(try imported(second.csv, "kin").text.contains("deleted after the download"))
+        #expect(try await stored("kin") == both)
+        #expect(try imported(second.csv, "kin", "--overwrite").status == 0)
+        #expect(try await stored("kin") == both.merging(["A1": ["late"], "A5": ["back"]]) { $1 })
+    }
+
+    @Test func aFormCorrectsAddsAndDeletesAndLeadsBackToTheSearch() async throws {
+        let key = "024000000011"
+        let path = "/en/datasets/ho/records"
+        let found = OpenForm(person: clerk, path: path, page: try await clerk.post(path, [("purpose", "Sửa"), ("q", "ho 11")]))
+        let record = try await found.follow(key)
+        #expect(try await record.follow("Back to the records").rows() == found.rows())
+        let form = try await record.follow("Change this record")
+        #expect(try await form.press("check", ["f2": ["sai"], "f4": ["nhiều"]]).faults == ["f2", "f4"])
+        try office.load("ho", ["cccd,capital", "\(key),7"])
+        let check = try await form.check(["f2": ["việt yên"]])
+        #expect(check.text.contains("Written meanwhile Xã: yen-the → viet-yen"))
+        #expect(try await check.commit(["mine": ["1"]]).follow("Back to the records").rows().map { $0[0] } == [key])
+        #expect(try await stored("ho")[key] == ["Chủ hộ 11", "viet-yen", "2020-01-11", "7"])
+
+        try await form.check(step: "delete").commit()
+        #expect(try await stored("ho")[key] == nil)
+        let empty = try await found.follow("Add a record")
+        #expect(try await empty.press("check", ["key": ["24000000011"]]).faults == ["key"])
+        try await empty.check(["key": [key], "f1": ["Mới"]]).commit()
+        try await empty.check(["key": [key], "f1": ["Trùng"]]).commit()
+        #expect(try await stored("ho")[key]?.first == "Mới")
+    }
+
+    @Test func aCheckBeyondTheDailyLimitSpendsNoneOfIt() async throws {
+        try office.apply(
+            """
+            {kind: agreement, code: few, dataset: ho, consumer: health/health, actions: [get, scan, write],
+             fields: [name], purpose: p, recordsADay: 3}
+            """)
+        let commune = Person(port: clerk.port, token: try office.token("health"))
+        func rows(_ count: Int) -> [UInt8] { Array(("cccd,name\n" + (1...count).map { "02400000000\($0),Sửa\n" }.joined()).utf8) }
+        #expect(try await commune.upload(Array("cccd,name\n24000000001,Sửa\n".utf8), to: "ho").text.contains("dropped zeros"))
+        #expect(try await commune.upload(rows(3), to: "ho").text.contains("takes 4 records of the daily limit, and 3"))
+        let check = try await commune.upload(rows(2), to: "ho").press("language").press("language")
+        #expect(try await check.commit().fact("Written") == "2")
+        let log = try office.cluster.run(["disclosure", "search", "--agreement", "few", "-o", "csv"]).output
+        #expect(log.contains("MULTIGET") && log.contains("BATCH") && !log.contains("SCAN"), "\(log)")
+        #expect(try await commune.upload(rows(1), to: "ho").text.contains("and 0 records are left"))
+    }
+
+    @Test(arguments: [false, true]) func aCommunesOwnExportImports(readsMore: Bool) async throws {
+        let terms = "kind: agreement, dataset: ho, consumer: tax/system, purpose: p"
+        try office.apply("{\(terms), code: own, actions: [get, scan, write], fields: [name], where: \"commune = 'tan-yen'\"}")
+        if readsMore { try office.apply("{\(terms), code: all, actions: [get, scan], fields: [capital]}") }
+        try office.load("ho", ["cccd,name,commune", "024000000006,Trước,Tân Yên"])
+        var expected = try await stored("ho")
+        let export = try office.cluster.run(["export", "ho", "--format", "csv"], as: "tax").output
+        #expect(try imported(Array(export.replacing("Trước", with: "Sau").utf8), "ho", as: "tax").status == 0)
+        expected["024000000006"]?[0] = "Sau"
+        if readsMore {
+            let refusal = try imported(Array(export.replacing(",6000", with: ",1").utf8), "ho", as: "tax")
+            #expect(refusal.status == 77 && refusal.text.contains("line 7 changes the field capital"), "\(refusal)")
+        }
+        #expect(try await stored("ho") == expected)
+    }
+
+    @Test func aDatasetRemembersTheColumnsOfItsKey() async throws {
+        let fields = ["xa", "cay", "dien_tich"].map { "{name: \($0), kind: string, sensitivity: public}" }
+        let list = fields.joined(separator: ", ")
+        try office.apply("{kind: dataset, code: cay, owner: owner, class: open, keyFrom: [xa, cay], fields: [\(list)]}")
+        try await clerk.upload(Array("xa,cay,dien_tich\nA,Lúa,1\n".utf8), to: "cay").commit()
+        let renamed = list.replacing("name: xa", with: "name: noi, renamedFrom: xa")
+        try office.apply("{kind: dataset, code: cay, fields: [\(renamed)]}")
+        #expect(try imported(Array(#"{"noi": "A", "cay": "Ngô"}"#.utf8), "cay").status == 0)
+        try await clerk.open("/en/datasets/cay/edit").check(["f1": ["B"], "f2": ["Vải"]]).commit()
+        #expect(try await clerk.upload(EditedSheet(of: "cay", by: clerk).csv, to: "cay").fact("Unchanged") == "3")
+        #expect(try await stored("cay").keys.sorted() == ["A~Lúa", "A~Ngô", "B~Vải"])
+    }
+}
+
+extension OpenForm {
+    /// Sends the form of a record, and returns its check page.
+    fileprivate func check(step: String = "check", _ typed: [String: [String]] = [:]) async throws -> OpenForm {
+        let answer = try await press(step, typed)
+        return try await person.open(try #require(answer.page.header("Location"), "\(answer.text)"))
+    }
+}
