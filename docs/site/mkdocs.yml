@@ -33,6 +33,7 @@ nav:
   - For integrators:
       - clients/http.md
       - clients/libraries.md
+      - clients/dotnet.md
       - clients/gateways.md
       - data/query.md
       - data/change-feed.md

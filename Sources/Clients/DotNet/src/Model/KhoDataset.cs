@@ -86,10 +86,10 @@ public sealed class KhoDataset
 
     /// <summary>Returns the ascending numbers of fields to read. Null stands for all of them.</summary>
     internal int[]? Numbers(IReadOnlyList<string>? names) =>
-        names?.Select(name => FindField(name)?.Number ?? throw Missing(name)).Distinct().Order().ToArray();
+        names?.Select(name => FieldToSend(name).Number).Distinct().Order().ToArray();
 
-    /// <summary>Includes paused fields: only a node knows whether the pause is all that forbids a write.</summary>
-    internal KhoField FieldToWrite(string name) => FindField(name)
+    /// <summary>Includes paused fields, so that the node refuses the request and logs that.</summary>
+    internal KhoField FieldToSend(string name) => FindField(name)
         ?? Paused.SelectMany(pause => pause.Fields).FirstOrDefault(field => field.Name == name)
         ?? throw Missing(name);
 

@@ -51,7 +51,7 @@ public sealed class KhoWrite
     internal Operation Resolve(KhoDataset dataset)
     {
         var body = new BodyWriter().U16(_fields.Length);
-        foreach (var (name, value) in _fields) ValueEncoder.Write(body, dataset.FieldToWrite(name), value);
+        foreach (var (name, value) in _fields) ValueEncoder.Write(body, dataset.FieldToSend(name), value);
         return _template with { Dataset = dataset.Number, Fields = body.Body };
     }
 

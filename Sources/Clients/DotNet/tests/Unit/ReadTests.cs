@@ -135,9 +135,10 @@ internal static class ReadTests
             request.Description().U16(0).U16(1).U32(7).Bytes32(summary.Span).U16(0)
                 .U16(1).U32(7).String16("noon").U8(0).U16(1), 2, "owner"));
         test.Node.Script(Opcode.Describe, Paused, Paused, lapse => lapse.Reply(lapse.Info.Raw(new byte[15]).U8(2)));
+        test.Node.Script(Opcode.Get, Refusal(KhoErrorCode.Paused, ErrorClass.Denied, detail: "until noon"));
 
         var error = await Check.FailsAsync(KhoErrorCode.Paused, test.Client.GetAsync("shops", "1", ["owner"]));
-        Check.That(error.Message.Contains("until noon"));
+        Check.That(error.Message.Contains("until noon") && test.Node[Opcode.Get].Length == 1);
         // During a pause, even a successful read is followed by DESCRIBE.
         error = await Check.FailsAsync(KhoErrorCode.Denied, test.GetAsync());
         Check.That(error.Message.Contains("is suspended"));
