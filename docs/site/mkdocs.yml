@@ -78,6 +78,10 @@ nav:
       - vi/person-request.md
       - vi/stewards.md
       - vi/install.md
+      - vi/backup.md
+      - vi/undo.md
       - vi/disaster-recovery.md
+      - vi/troubleshooting.md
+      - vi/upgrade.md
       - vi/commands.md
       - vi/errors.md
