@@ -1,21 +1,24 @@
 import Core
+import Glibc
 import Harness
 import JSON
 import Testing
 
 /// The clients of all languages find the same, whatever happens to the nodes.
 @Suite(.serialized) @Processes struct ConformanceTests {
-    /// The programs of the clients that can be run here, by name.
-    private static func programs() throws -> [(name: String, command: String)] {
+    /// Starts the programs of the clients that `KHO_CLIENTS` names, or of those that need nothing installed.
+    private static func programs(for repository: Repository) throws -> [StepProgram] {
         let clients = Repository.checkout + "/Sources/Clients"
-        var programs = [
-            ("swift", try BuiltPrograms.folder + "/kho-steps"), ("python", clients + "/Python/conformance"),
+        let commands = [
+            "swift": try BuiltPrograms.folder + "/kho-steps", "python": clients + "/Python/conformance",
+            "java": clients + "/Java/conformance", "dotnet": clients + "/DotNet/conformance",
         ]
-        let java = clients + "/Java/conformance"
-        if Files.exists(java), try ChildProcess.run("/bin/sh", ["-c", "command -v javac"]).status == 0 {
-            programs.append(("java", java))
+        let hasJava = try ChildProcess.run("/bin/sh", ["-c", "command -v javac"]).status == 0
+        let names = getenv("KHO_CLIENTS").map { String(cString: $0) } ?? "swift,python" + (hasJava ? ",java" : "")
+        let settings = try repository.settings()
+        return try names.split { $0 == "," || $0 == " " }.map(String.init).map { name in
+            try StepProgram(name, #require(commands[name]), settings: settings, in: repository.folder(for: name))
         }
-        return programs
     }
 
     /// The same steps for all at the same time, while one node after the other is killed. Each write is applied once: a second time, its condition
@@ -23,10 +26,7 @@ import Testing
     @Test func allClientsFindTheSameWhileNodesAreKilled() async throws {
         let repository = try await Repository()
         defer { repository.end() }
-        let settings = try repository.settings()
-        let programs = try Self.programs().map {
-            try StepProgram($0.name, $0.command, settings: settings, in: try repository.folder(for: $0.name))
-        }
+        let programs = try Self.programs(for: repository)
         defer { for program in programs { program.destroy() } }
 
         // Quietly at first: what differs then is no matter of nodes.
@@ -42,6 +42,41 @@ import Testing
         } while !repository.isQuiet
         try await killing.value
         try await Self.followChanges(programs, repository)
+        for program in programs { try await program.finish() }
+    }
+
+    /// All calls are in flight together during an interruption. After it each is made by a caller of its own, so that
+    /// no other call has repaired anything for it.
+    @Test func allClientsFindTheSameThroughEveryInterruption() async throws {
+        let repository = try await Repository()
+        defer { repository.end() }
+        let calls = try Step.all(of: "calls.jsonl", for: "")
+        try repository.admitBus(for: calls.compactMap(\.caller))
+        for event in calls.compactMap(\.event) { try repository.perform(event) }
+        let programs = try Self.programs(for: repository)
+        defer { for program in programs { program.destroy() } }
+
+        for interruption in try Step.all(of: "interruptions.jsonl", for: "").compactMap(\.event) {
+            let name = try #require(interruption["say"]?.string)
+            func run(_ time: String, _ choose: ([Step]) -> [Step]) throws -> [Task<Void, any Error>] {
+                try programs.map { program in
+                    let all = try Step.all(of: "calls.jsonl", for: "\(program.name) \(time) \(name)")
+                    let steps = choose(all.filter { $0.event == nil })
+                    return Task { @Processes in for step in steps { try await Self.check(program, step) } }
+                }
+            }
+            for time in ["during", "after"] { for task in try run(time, { [$0[0]] }) { try await task.value } }
+            try interruption["begin"].map(repository.perform)
+            let running = try run("during") { [Step(together: $0[1...], as: "bus", abandon: interruption["abandon"])] }
+            if let seconds = interruption["seconds"]?.int {
+                try await Task.sleep(for: .seconds(seconds))
+            } else {
+                for task in running { try await task.value }
+            }
+            try interruption["end"].map(repository.perform)
+            for task in running { try await task.value }
+            for task in try run("after", { Array($0[1...]) }) { try await task.value }
+        }
         for program in programs { try await program.finish() }
     }
 

@@ -26,6 +26,11 @@ struct ConformanceFailure: Error, CustomStringConvertible {
     private let folder: TemporaryFolder
     /// No node is killed any more.
     var isQuiet = false
+    /// The callers that the bus names by tokens, and their issuer.
+    private var tokens: [Document.Member] = []
+    private var issuer: [Document.Member] = []
+    /// Lets nodes run a tenth of the time.
+    private var slowing: Task<Void, any Error>?
 
     static let households = 1_000
     nonisolated static let checkout = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(3)
@@ -79,6 +84,45 @@ struct ConformanceFailure: Error, CustomStringConvertible {
         try cluster.commandWhenReady(["import", dataset, "-f", file], as: party.identity, withinMilliseconds: 60_000)
     }
 
+    /// Adds a gateway, and systems of the datasets' owner that it asks for.
+    func admitBus(for systems: [String]) throws {
+        let (bus, party) = (try DemoGateway(), DemoGateway.party)
+        try cluster.issue(.client(role: "gateway", agency: party.agency, system: party.system, name: party.identity))
+        let files = cluster.certificates + "/" + party.identity
+        let parties = systems.map {
+            DemoParty(agency: DemoCatalogue.publisher.agency, agencyName: "", system: $0, identity: "")
+        }
+        let objects = bus.changes(for: parties).map { kind, document in
+            Document.object([.init("kind", .string(kind))] + (document.members ?? []))
+        }
+        try perform(["apply": .array(objects)])
+        issuer = objects.first { $0["keys"] != nil }?.members ?? []
+        tokens = parties.map { system in
+            let token = Document.string(bus.token(for: system))
+            return .init(
+                system.system, ["certificate": .string(files + ".crt"), "key": .string(files + ".key"), "token": token])
+        }
+    }
+
+    private func addKey() throws {
+        let key: Document = ["until": "2099-12-31", "pem": .string(try DemoGateway().publicKey)]
+        issuer = issuer.map { $0.name == "keys" ? .init("keys", .array(($0.value.array ?? []) + [key])) : $0 }
+        try perform(["apply": .object(issuer)])
+    }
+
+    private func signal(_ number: Int32, to names: [String]) {
+        for name in names { cluster.node(name)?.process?.signal(number) }
+    }
+
+    private func slow(_ names: [String]) async throws {
+        while !Task.isCancelled {
+            signal(SIGSTOP, to: names)
+            try await Task.sleep(for: .milliseconds(360))
+            signal(SIGCONT, to: names)
+            try await Task.sleep(for: .milliseconds(40))
+        }
+    }
+
     /// Settings for a client's program.
     func settings() throws -> String {
         let callers = DemoCatalogue.parties.map { party -> Document.Member in
@@ -87,7 +131,8 @@ struct ConformanceFailure: Error, CustomStringConvertible {
         }
         let settings: Document = [
             "endpoints": .array(cluster.queryNodes.map { .string($0.clientAddress) }),
-            "authority": .string(cluster.certificates + "/ca.crt"), "deadline": 60, "callers": .object(callers),
+            "authority": .string(cluster.certificates + "/ca.crt"), "deadline": 60,
+            "callers": .object(callers + tokens),
         ]
         let path = folder.path + "/settings.json"
         try Files.write(JSONWriter.compact(settings), to: path)
@@ -121,12 +166,22 @@ struct ConformanceFailure: Error, CustomStringConvertible {
             for name in words("stop") { cluster.kill(name) }
         } else if event["start"] != nil {
             for name in words("start") { try cluster.start(name) }
+        } else if event["hang"] != nil {
+            signal(SIGSTOP, to: words("hang"))
+        } else if event["slow"] != nil {
+            slowing = Task { [names = words("slow")] in try await slow(names) }
+        } else if event["wake"] != nil {
+            slowing?.cancel()
+            signal(SIGCONT, to: words("wake"))
+        } else if event["addKey"] != nil {
+            try addKey()
         } else {
             throw ConformanceFailure("no step: \(JSONWriter.compact(event))")
         }
     }
 
     func end() {
+        slowing?.cancel()
         cluster.killAll()
         folder.remove()
     }

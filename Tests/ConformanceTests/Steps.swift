@@ -2,10 +2,12 @@ import Core
 import Harness
 import JSON
 
-/// A line of `steps.jsonl` or `changes.jsonl`, to be done by one program or by the runner.
+/// A line of a list in `Sources/Clients/Conformance`, to be done by one program or by the runner.
 struct Step {
     /// What the program is given.
-    let line: String
+    private let given: Document
+    var line: String { JSONWriter.compact(given) }
+    var caller: String? { given["as"]?.string }
     /// What its answer must have; nil: no error.
     let expected: Document?
     /// The name under which the answer's position or index is kept.
@@ -29,22 +31,31 @@ struct Step {
         return steps
     }
 
+    /// All these in flight at once, and given up after so many seconds, if `abandon` is there.
+    init(together steps: ArraySlice<Step>, as caller: String, abandon: Document?) {
+        let parts = steps.map { Document.object(($0.given.members ?? []).filter { $0.name != "as" }) }
+        let answers: Document = ["answers": .array(steps.map { $0.expected ?? .object([]) })]
+        let step: Document = [
+            "as": .string(caller), "do": "together", "steps": .array(parts),
+            "expect": abandon == nil ? answers : ["ended": .bool(true)],
+        ]
+        self.init(.object((step.members ?? []) + (abandon.map { [.init("abandon", $0)] } ?? [])))
+    }
+
     private init(_ document: Document) {
         let own = ["say", "expect", "save", "times"]
         let passed = (document.members ?? []).filter { !own.contains($0.name) }
-        line = JSONWriter.compact(.object(passed))
+        given = .object(passed)
         expected = document["expect"]
         name = document["save"]?.string
         event = document["do"] == nil ? document : nil
     }
 
     /// What the answer has otherwise than expected; nil if all is well.
-    func difference(_ answer: Document) -> String? {
-        guard let expected else { return answer["error"] == nil ? nil : "no error expected" }
-        return Self.difference(expected, answer)
-    }
+    func difference(_ answer: Document) -> String? { Self.difference(expected ?? .object([]), answer) }
 
     private static func difference(_ expected: Document, _ answer: Document) -> String? {
+        if expected["error"] == nil, answer["error"] != nil { return "unexpected: \(JSONWriter.compact(answer))" }
         for member in expected.members ?? [] {
             if member.name == "answers", let parts = member.value.array, let answers = answer["answers"]?.array,
                 parts.count == answers.count

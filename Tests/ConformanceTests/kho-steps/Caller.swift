@@ -10,6 +10,16 @@ struct Caller: Sendable {
         do throws(KhoError) { return try await answer(step) } catch { return error.document }
     }
 
+    /// Cancels the step after so many seconds, and says whether it has ended soon after.
+    func abandon(_ step: Document, after seconds: Int64) async -> Document {
+        let limit = ContinuousClock.now + .seconds(10)
+        let call = Task { await attempt(step) }
+        try? await Task.sleep(for: .seconds(seconds))
+        call.cancel()
+        _ = await call.value
+        return ["ended": .bool(.now < limit)]
+    }
+
     private func answer(_ step: Document) async throws(KhoError) -> Document {
         var dataset = client.dataset(step.string("dataset"), deadline: step["deadline"]?.int.map { .seconds($0) })
         if let age = step["maxAge"]?.int { dataset.consistency = .stale(maxAgeMilliseconds: UInt32(age * 1_000)) }
@@ -46,6 +56,7 @@ struct Caller: Sendable {
                 rows.append(["key": .string(record.key), "record": record.document])
                 ids.append(id(record))
                 isDisclosed = isDisclosed || record.disclosure != 0
+                if Int64(rows.count) == step["take"]?.int { break }
             }
             return [
                 "rows": .array(rows), "count": .int(Int64(rows.count)), "disclosed": .bool(isDisclosed),

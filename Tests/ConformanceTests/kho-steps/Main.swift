@@ -17,7 +17,11 @@ import KhoClient
         while let line = readLine(strippingNewline: true) {
             let step = try JSONReader.document(Array(line.utf8), file: "step")
             let caller = try callers.caller(try step.text("as"))
-            print(JSONWriter.compact(await caller.attempt(step)))
+            if let seconds = step["abandon"]?.int {
+                print(JSONWriter.compact(await caller.abandon(step, after: seconds)))
+            } else {
+                print(JSONWriter.compact(await caller.attempt(step)))
+            }
             fflush(nil)
         }
     }
@@ -50,7 +54,8 @@ struct Callers {
             let tls = KhoTLS(certificate: certificate, key: try member.value.text("key"), authority: authority)
             let client = try clients[certificate] ?? KhoClient(endpoints: endpoints, tls: tls, settings: wanted)
             clients[certificate] = client
-            callers[member.name] = Caller(client: client)
+            let token = member.value["token"]?.string.map { $0 == "anonymous" ? KhoCaller.anonymous : .token($0) }
+            callers[member.name] = Caller(client: token.map(client.as) ?? client)
         }
     }
 
