@@ -138,7 +138,7 @@ let product: [Target] = [
         uses: [
             "OpenAPI", "Imports", "Inference", "Reports", "Localization", "Tabular", "AdminWire", "KhoClient", "Wire",
             "ServerSockets", "Transport", "Records", "Volumes", "Configuration", "Prometheus", "JSON", "Core", http1,
-            log, nio, tls,
+            nio, tls,
         ], settings: unoptimizedInTests),
 
     // Formats: files, reports and languages.
@@ -219,7 +219,7 @@ let product: [Target] = [
     // Protocol: KHO/1 and its client.
     module("Sources/Protocol/AdminClient", uses: ["AdminWire", "KhoClient", "Wire", "Core"], settings: unoptimized),
     module("Sources/Protocol/AdminWire", uses: ["Wire", "Records", "Core"], settings: strict + unoptimized),
-    module("Sources/Protocol/KhoClient", uses: ["Wire", "Transport", "Records", "Core", nio, tls]),
+    module("Sources/Protocol/KhoClient", uses: ["Wire", "Transport", "Records", "Core", nio, tls, log]),
     module("Sources/Protocol/Wire", uses: ["Records", "Core"], settings: strict),
     module("Sources/Protocol/TLSServer", uses: ["CTLSServer", "ServerSockets", "Transport", "Core", nio]),
     cModule("Sources/Protocol/CTLSServer", uses: [tls]),

@@ -1,4 +1,5 @@
 import Core
+import Glibc
 import Harness
 import JSON
 import Testing
@@ -87,6 +88,27 @@ extension ProcessTests {
             let id = try #require(answers[2]["Kho-Disclosure"])
             try await wait(for: "the request log", seconds: 40) {
                 try Files.text("\(http.bus.files).out").contains(" disclosure=\(id)\n")
+            }
+        }
+
+        @Test func refusedAndAbandonedRequestsAreFoundAfterwards() async throws {
+            let http = try await HTTPWorld.ready()
+            let (owner, reader) = try await register("found", keys: "personal", limit: 1)
+            let (path, trace) = ("/v1/datasets/found/records/", String(repeating: "4b", count: 16))
+            let header = ["traceparent": "00-\(trace)-00f067aa0ba902b7-01"]
+            #expect(try ["100", "CANARY"].map { try http.ask(path + $0, as: reader, header).status } == [200, 429])
+            let list = try await http.world.run(["requests", "--consumer", "found-reader/s", "-o", "csv"])
+            #expect(list.status == 0 && list.output.contains(/,get,found,.*KHO-4002/) && !list.output.contains("CANARY"))
+            let sums = try await http.world.run(["requests", "--sum", "--at", "0m", "-o", "csv"])
+            #expect(sums.output.contains(/found-reader.s,\w+,1,\d+,KHO-4002/))
+
+            let nodes = http.world.cluster.queryNodes.compactMap(\.process)
+            for node in nodes { node.signal(SIGSTOP) }
+            defer { for node in nodes { node.signal(SIGCONT) } }
+            try HTTPSocket(port: http.bus.port).send("GET \(path)100 HTTP/1.1\r\nHost: a\r\nX-JWT-Assertion: \(owner)\r\n\r\n")
+            try await wait(for: "the request log", seconds: 40) {
+                let log = try Files.text("\(http.bus.files).out")
+                return log.contains(" error=4002 trace=\(trace)") && log.contains(/ 499 .*found-owner.* node=n\d/)
             }
         }
 

@@ -32,7 +32,7 @@ import Testing
     /// Users take any later version of the libraries, which may change an SPI, a C module or an underscored name.
     @Test func theClientUsesOnlyPublicInterfacesOfItsLibraries() throws {
         let allowed = Set(modules.map(\.name)).union([
-            "NIOCore", "NIOPosix", "NIOSSL", "NIOTLS", "Swift", "Dispatch", "Glibc", "Synchronization",
+            "NIOCore", "NIOPosix", "NIOSSL", "NIOTLS", "Logging", "Swift", "Dispatch", "Glibc", "Synchronization",
         ])
         // These belong to the compiler and its standard library.
         let ofTheToolchain: Set<Substring> = ["_nfc", "_nfd", "_unsafeBytes", "__always"]

@@ -41,6 +41,10 @@ package struct ImportOptions: Sendable {
     package var isFromSpreadsheet: Bool = false
     /// An edited row is written even if its record has changed or gone since the download.
     package var overwrites: Bool = false
+    /// Whether rows with a version have only their edited values, so that they cannot bring a record back.
+    package var hasOnlyEdits: Bool = false
+    /// `RowVersion.key` of all versions in the file.
+    var downloadedKeys: Set<UInt32> = []
     /// Whether planned records are those of a file that also has unchanged rows.
     package var omitsRows: Bool = true
     /// The name of a code stands for that code.

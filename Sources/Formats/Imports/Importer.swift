@@ -131,7 +131,8 @@ package final class Importer {
         await withTaskGroup(of: BatchOutcome.self) { group in
             var underWay = 0
             while true {
-                while underWay < options.concurrency, let batch = next() {
+                // The outcomes behind a batch that hangs must not fill the memory.
+                while underWay < options.concurrency, underWay == 0 || early.count < 8 * options.concurrency, let batch = next() {
                     guard !batch.records.isEmpty, !options.isDryRun || options.isPlan else {
                         take(
                             BatchOutcome(

@@ -49,7 +49,8 @@ package struct MirrorPlan: Sendable {
             guard let modifiedAt = record.modifiedAt else { throw KhoError.invalid(Self.needsAll) }
             let lacking = Surplus(key: record.key, modifiedAt: modifiedAt)
             let isNewer =
-                download.index.map { modifiedAt > $0 } ?? (record.modifiedTime?.milliseconds ?? 0 >= download.time ?? .max)
+                download.index.map { modifiedAt > $0 }
+                ?? (record.modifiedTime?.milliseconds ?? 0 >= download.time ?? .max)
             if isNewer { newer.append(lacking) } else { surplus.append(lacking) }
         }
     }

@@ -21,6 +21,7 @@ package struct OpenedFile {
     /// If the file may be an export: the first line with a text that only the hint `isExact` would keep as it is.
     package private(set) var shortenedLine: Int?
     private var origin: Workbook.Origin?
+    private var downloadedKeys: Set<UInt32> = []
 
     /// The code of the dataset from which the file was exported, if it says so.
     package var source: String? { records.versionColumn?.dataset ?? origin?.dataset }
@@ -50,7 +51,9 @@ package struct OpenedFile {
             return
         }
         var hints = hints
-        if hints.keyColumns.isEmpty, !dataset.keyParts.isEmpty, !SurveyedFile.hasKey(file, names: ColumnNames(dataset), hints) {
+        if hints.keyColumns.isEmpty, !dataset.keyParts.isEmpty,
+            !SurveyedFile.hasKey(file, names: ColumnNames(dataset), hints)
+        {
             hints.keyColumns = dataset.keyParts.map(\.name)
         }
         let surveyed = try SurveyedFile(file, names: ColumnNames(dataset), hints, codeDigits: await codeDigits())
@@ -80,6 +83,7 @@ package struct OpenedFile {
         let keeping = dataset.fieldsKept(isWhole: isWhole)
         kept = surveyed.missing.filter { keeping.contains($0.id) }
         cleared = surveyed.missing.filter { !keeping.contains($0.id) && dataset.schema.field($0.id) != nil }
+        if versions(of: dataset) != nil { downloadedKeys = try surveyed.versionedKeys() }
     }
 
     /// Its column of versions, unless that is another dataset's.
@@ -92,8 +96,15 @@ package struct OpenedFile {
     package func prepare(_ options: inout ImportOptions, for dataset: DatasetDescription) throws(KhoError) {
         options.fileKeys = keys
         options.takesNames = !records.isExact && options.plannedWrite == nil
+        options.downloadedKeys = downloadedKeys
         let hasVersions = versions(of: dataset) != nil
-        let read = dataset.schema.fields.filter { (hasVersions || !kept.contains($0)) && !dataset.writeOnly.contains($0.id) }
+        if options.overwrites, hasVersions, versions(of: dataset)?.keyTag != dataset.versionKey?.tag {
+            throw .invalid(
+                "--overwrite cannot tell which rows were edited, since the workbook was downloaded with other rights")
+        }
+        let read = dataset.schema.fields.filter {
+            (hasVersions || !kept.contains($0)) && !dataset.writeOnly.contains($0.id)
+        }
         let hasReadOnly = dataset.importTerms?.readsMore == true && read.contains { !dataset.writable.contains($0.id) }
         guard options.isPlan || !options.isDryRun && (hasVersions || hasReadOnly) else { return }
         guard dataset.knowsItsRecords else {
@@ -103,7 +114,7 @@ package struct OpenedFile {
             dataset.hasPersonalKey || read.contains(where: { $0.sensitivity >= .personal })
         else { return }
         // A scan for a personal key counts as a question too, and so does each batch that is written.
-        let each = dataset.hasPersonalKey && !dataset.actions.contains(.get) ? 2 : 1
+        let each = dataset.hasPersonalKey && dataset.importTerms?.comparesByScan == true ? 2 : 1
         let needed = rows * each + (rows + options.batchRecords - 1) / options.batchRecords
         guard needed > left else { return }
         var error = WireError.limitReached

@@ -35,7 +35,8 @@ struct RecordOperations: Sendable {
             var fields = record.values.map { WriteOperation.Field($0.0, $0.1) }
             if let planned = record.planned {
                 var operation = WriteOperation(
-                    kind: planned.kind, dataset: dataset.id, key: record.key, condition: planned.condition, fields: fields)
+                    kind: planned.kind, dataset: dataset.id, key: record.key, condition: planned.condition,
+                    fields: fields)
                 operation.shownDigest = planned.shownDigest
                 return operation
             }
@@ -75,8 +76,10 @@ struct RecordOperations: Sendable {
             throw .node(pause)
         }
         let options = ReadOptions(fields: fields, context: options.context, deadline: options.deadline)
-        if dataset.actions.contains(.get) { return try await client.multiGet(keys, from: dataset.id, options).value }
-        // A caller that may scan but not get asks for ranges of one key.
+        if dataset.actions.contains(.get), fields == [] || dataset.importTerms?.comparesByScan != true {
+            return try await client.multiGet(keys, from: dataset.id, options).value
+        }
+        // A caller that must scan asks for ranges of one key.
         var found: [[UInt8]: Record] = [:]
         for part in stride(from: 0, to: keys.count, by: 64).map({ keys[$0..<min($0 + 64, keys.count)] }) {
             let answers = await withTaskGroup(of: Result<Record?, KhoError>.self) { group in
@@ -105,7 +108,8 @@ extension DatasetDescription {
     package var knowsItsRecords: Bool { !actions.isDisjoint(with: [.get, .scan]) || pause(of: [.get, .scan]) != nil }
 
     /// One record with all that the caller sees of it, by whichever action it has.
-    package func record(_ key: [UInt8], by client: KhoClient, context: RequestContext) async throws(KhoError) -> Record? {
+    package func record(_ key: [UInt8], by client: KhoClient, context: RequestContext) async throws(KhoError) -> Record?
+    {
         var options = ImportOptions()
         options.context = context
         return try await RecordOperations(client: client, dataset: self, options).records([key], fields: nil)[0]

@@ -17,7 +17,9 @@ extension AccessPlan {
     }
 
     /// The same for any choice among the grants.
-    package func answers(_ action: Actions, about fields: FieldMask, andKeys: Bool, by isChosen: (Grant) -> Bool) -> Bool {
+    package func answers(_ action: Actions, about fields: FieldMask, andKeys: Bool, by isChosen: (Grant) -> Bool)
+        -> Bool
+    {
         replaces(limitedGrants(for: action), action, fields, andKeys: andKeys, by: isChosen)
     }
 

@@ -287,8 +287,18 @@ package final class AccessPlan: Sendable {
     /// Whether the principal is a system of the dataset's owner.
     package var isOwner: Bool { grants.contains { $0.source == .owner } }
 
-    /// The action by which the principal reads a record whose key it has.
-    package var lookup: Actions { actions.contains(.get) ? .get : .scan }
+    /// The action by which the principal reads a record whose key it has, to compare it: `get`, unless a right
+    /// shows it more by `scan`.
+    package var lookup: Actions {
+        let getting = grants.filter { $0.actions.contains(.get) }
+        let showsAll = grants.allSatisfy { grant in
+            !grant.actions.contains(.scan)
+                || getting.contains {
+                    grant.fields.isSubset(of: $0.fields) && ($0.condition == nil || $0.condition == grant.condition)
+                }
+        }
+        return showsAll && !getting.isEmpty ? .get : .scan
+    }
 
     /// One GET was answered.
     @inline(__always)

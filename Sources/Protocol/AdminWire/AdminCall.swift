@@ -11,6 +11,7 @@ package struct AdminCall<Request: AdminRequestBody, Answer: AdminValue>: Sendabl
     package static var nodeStatus: AdminCall<NoBody, NodeStatus> { .init(.nodeStatus) }
     package static var nodeCertificates: AdminCall<NoBody, [ClientCertificate]> { .init(.nodeCertificates) }
     package static var nodeAudit: AdminCall<AuditRequest, AuditPage> { .init(.nodeAudit) }
+    package static var nodeRequests: AdminCall<RequestLogRequest, RequestLogPage> { .init(.nodeRequests) }
     package static var nodeDrain: AdminCall<DrainRequest, DrainAnswer> { .init(.nodeDrain) }
     package static var nodeRestart: AdminCall<RestartRequest, RestartAnswer> { .init(.nodeRestart) }
     package static var nodeRebuild: AdminCall<NoBody, RebuildAnswer> { .init(.nodeRebuild) }

@@ -5,6 +5,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     case nodeStatus = "node.status"
     case nodeCertificates = "node.certificates"
     case nodeAudit = "node.audit"
+    case nodeRequests = "node.requests"
     case nodeDrain = "node.drain"
     case nodeRestart = "node.restart"
     case nodeRebuild = "node.rebuild"
@@ -57,7 +58,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
         switch self {
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeAudit, .clusterFigures, .memberList, .catalogueList,
             .catalogueShow, .tokenCheck, .nodePosition, .disclosureUsage, .disclosureMarks, .disclosureVerify,
-            .disclosureMark, .indexList, .indexExplain, .indexAdvise, .datasetQuality:
+            .disclosureMark, .indexList, .indexExplain, .indexAdvise, .datasetQuality, .nodeRequests:
             .reads
         case .nodeBackupPiece, .accessExplain, .disclosureSearch:
             .discloses
@@ -90,7 +91,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
             .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
             .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck,
             .stewardship, .nodeAudit, .nodeBackupEnd, .nodePosition, .disclosureSearch, .disclosureUsage,
-            .disclosureMarks, .disclosureRecord, .nodeRewrite, .nodeFence,
+            .disclosureMarks, .disclosureRecord, .nodeRewrite, .nodeFence, .nodeRequests,
             .disclosureVerify, .disclosureMark, .indexList, .indexExplain, .indexAdvise, .datasetQuality:
             false
         }

@@ -1,4 +1,5 @@
 import Core
+import Logging
 import NIOSSL
 import Records
 import Transport
@@ -70,6 +71,17 @@ public final class KhoClient: Sendable {
             principal: principal ?? connection.principal, node: connection.welcome.node, clusterName: connection.welcome.clusterName,
             clusterID: connection.welcome.clusterID)
     }
+
+    /// Reports each change of node to this logger, at the level `info`.
+    public func log(to logger: Logger) { onChangeOfNode { logger.info("\($0)") } }
+
+    /// Calls the action with a sentence for a log, on any thread.
+    package func onChangeOfNode(_ action: @escaping @Sendable (String) -> Void) {
+        connector.changeAction.withLock { $0 = action }
+    }
+
+    /// The name of the node that is in use, or was last; empty before the first connection.
+    package var node: String { connector.node }
 
     /// Calls the action once, on any thread, when a request first has to wait for space in the cluster.
     package func onFirstLowSpace(_ action: @escaping @Sendable () -> Void) {

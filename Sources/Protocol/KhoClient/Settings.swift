@@ -37,6 +37,8 @@ public struct KhoSettings: Sendable, Equatable {
     /// Whether this client prefers the endpoints in a random order of its own, so that many clients share the nodes.
     /// Leave it off if the endpoints include another site.
     public var spreads: Bool = false
+    /// Whether this client also uses the query nodes that a node names, after the endpoints that it was given.
+    public var learnsNodes: Bool = false
 
     public init(
         deadline: Duration = .seconds(10), connectTimeout: Duration = .seconds(3), silence: Duration = .seconds(2), scanCredit: UInt16 = 4,

@@ -5,7 +5,7 @@ import Records
 ///
 ///     count u16, writable field u16 … | writes whole u8 | reads more u8 | compares values u8 |
 ///     records left u32, 2^32 − 1 for no limit | version key string16 | count u16, key part u16 … | is empty u8 |
-///     digits u16 | count u16, digits of a part u16 …
+///     digits u16 | count u16, digits of a part u16 … | compares by scan u8
 package struct ImportTerms: Equatable, Sendable {
     /// The fields that the principal may write, in some records at the least.
     package var writable: [FieldID] = []
@@ -25,6 +25,8 @@ package struct ImportTerms: Equatable, Sendable {
     package var isEmpty: Bool = false
     /// Of the first keys that a scan would show it.
     package var digits: KeyDigits = KeyDigits()
+    /// Whether a `shownDigest` is of what a scan shows, and not a GET.
+    package var comparesByScan: Bool = false
 
     /// Terms that allow nothing.
     package init() {}
@@ -44,6 +46,7 @@ package struct ImportTerms: Equatable, Sendable {
         out.write(isEmpty)
         out.write(UInt16(digits.whole))
         write(digits.parts.map { UInt16($0) })
+        out.write(comparesByScan)
     }
 
     init(from reader: inout ByteReader) throws(DecodingError) {
@@ -58,6 +61,7 @@ package struct ImportTerms: Equatable, Sendable {
         isEmpty = try reader.readBool()
         digits.whole = Int(try reader.readUInt16())
         digits.parts = try reader.readNumbers().map { Int($0) }
+        comparesByScan = try reader.readBool()
         guard (writable + keyParts).allSatisfy({ $0.rawValue <= Limits.fieldID }) else {
             throw .invalid(at: reader.position, "impossible field number")
         }

@@ -55,6 +55,7 @@ extension AdminService {
         case .nodeStatus: return try await incoming.serve(.nodeStatus, by: status)
         case .nodeCertificates: return try await incoming.serve(.nodeCertificates, by: clientCertificates)
         case .nodeAudit: return try await incoming.serve(.nodeAudit, by: acts)
+        case .nodeRequests: return try await incoming.serve(.nodeRequests, by: requests)
         case .nodeDrain: return try await incoming.serve(.nodeDrain, by: drain)
         case .nodeRestart: return try await incoming.serve(.nodeRestart, by: restart)
         case .nodeRebuild: return try await incoming.serve(.nodeRebuild, by: rebuild)

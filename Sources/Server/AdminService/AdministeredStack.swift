@@ -16,6 +16,8 @@ package protocol AdministeredStack: Sendable {
     var replica: Replica { get }
     /// The client port; nil on a storage node.
     var query: QueryServer? { get }
+    /// The slow and refused requests of that port.
+    var requestLog: RequestLog? { get }
     /// Answers the steward methods on the administration port.
     var stewards: StewardService { get }
     /// This node's disclosure log.

@@ -40,7 +40,7 @@ package final class DisclosureGate: @unchecked Sendable {
     /// The ticket of `batch`.
     @exclusivity(unchecked) private var openTicket: UInt64 = 1
     /// The lines of this ticket and all earlier ones are durable.
-    @exclusivity(unchecked) private var durableTicket: UInt64 = 0
+    @exclusivity(unchecked) package private(set) var durableTicket: UInt64 = 0
     /// Bytes of lines that the log has and that are not durable.
     @exclusivity(unchecked) private var unsyncedBytes: Int = 0
     /// The outboxes with held answers.
@@ -147,6 +147,7 @@ package final class DisclosureGate: @unchecked Sendable {
         if outbox.held.isEmpty { holding.append(outbox) }
         outbox.held.add(outbox.frames.bytes[start...], until: ticket)
         outbox.frames.cancelFrame(at: start)
+        outbox.newTicket = ticket
     }
 
     /// Hands the batch to the log, at the end of a snapshot's use. Returns whether it had lines.

@@ -57,6 +57,10 @@ package struct QuerySettings: Sendable {
     package var disclosureBacklogBytes = Limits.disclosureBacklogBytes
     /// Asks the members how long they keep deleted data.
     package var memberTerms: MemberTermsSource = { _ in [] }
+    /// From so many milliseconds on a request is slow.
+    package var slowMilliseconds: Int = 100
+    /// Takes each slow or refused request. It is called on event loops, and must not block.
+    package var noteRequest: @Sendable (NotableRequest) -> Void = { _ in }
     /// Replaces the cluster's window for large writes.
     var bulkWindowBytes: Int?
     /// The nanoseconds for which the calling thread has waited for a processor.

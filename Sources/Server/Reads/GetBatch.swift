@@ -91,11 +91,14 @@ import Wire
     /// The next ones, at most so many, which stay.
     @inlinable package func upcoming(_ most: Int) -> ArraySlice<Get> { gets[next..<min(gets.count, next + most)] }
 
+    /// The one that was taken last.
+    @inlinable package var lastTaken: Get? { next > 0 ? gets[next - 1] : nil }
+
     /// The one that was taken last, as a batch of its own.
     package func last() -> GetBatch {
         var one = Gathered()
-        guard next > 0 else { return GetBatch(one) }
-        let get = gets[next - 1], keys = keys
+        guard let get = lastTaken else { return GetBatch(one) }
+        let keys = keys
         one.append(get, keys.span.bytes.extracting(get.key), consistency)
         return GetBatch(one)
     }

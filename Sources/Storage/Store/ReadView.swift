@@ -68,6 +68,8 @@ package struct ReadView: ~Copyable {
         package var lastKey: [UInt8]?
         /// Nothing is left in the range.
         package var isComplete: Bool
+        /// The records that a scan of the dataset has passed, shown or not.
+        var examined: Int = 0
     }
 
     /// Goes through a dataset's records in the order of their keys and calls with each that the plan shows, until `body` says
@@ -104,10 +106,13 @@ package struct ReadView: ~Copyable {
         var lastKey: [UInt8]?
         var examined = 0
         var pause = pause
+        @inline(__always) func ended(isComplete: Bool) -> ScanEnd {
+            ScanEnd(lastKey: lastKey, isComplete: isComplete, examined: examined)
+        }
         /// Nil to go on.
         @inline(__always) func examine(_ whole: RawSpan, _ value: RawSpan) throws(RecordError) -> ScanEnd? {
-            guard whole.starts(with: prefix), last.map({ whole.precedes($0) }) ?? true else { return ScanEnd(lastKey: lastKey, isComplete: true) }
-            guard examined < examinedMax else { return ScanEnd(lastKey: lastKey, isComplete: false) }
+            guard whole.starts(with: prefix), last.map({ whole.precedes($0) }) ?? true else { return ended(isComplete: true) }
+            guard examined < examinedMax else { return ended(isComplete: false) }
             examined += 1
             let key = whole.extracting(4..<whole.byteCount)
             let view = try RecordView(value)
@@ -117,7 +122,7 @@ package struct ReadView: ~Copyable {
             // Each page of a large record counts.
             if goOn, pause.isDue(after: 1 &+ value.byteCount >> 12, leaving: examinedMax &- examined) { goOn = false }
             if !goOn || examined == examinedMax { lastKey = key.withUnsafeBytes { [UInt8]($0) } }
-            return goOn ? nil : ScanEnd(lastKey: lastKey, isComplete: false)
+            return goOn ? nil : ended(isComplete: false)
         }
         do {
             if transaction.readsPages {
@@ -135,7 +140,7 @@ package struct ReadView: ~Copyable {
                     more = try cursor.next()
                 }
             }
-            return ScanEnd(lastKey: lastKey, isComplete: true)
+            return ended(isComplete: true)
         } catch let error as LMDBError { throw .environment(error) } catch { throw .corruptRecord(dataset: plan.dataset) }
     }
 

@@ -85,7 +85,8 @@ package struct Restoration {
     private func checkIsSpare(_ session: Session) throws(CommandError) {
         guard isTrial, session.found.clusterID != nil, !session.isTrial else { return }
         throw .usage(
-            "\(path) names machines of the real cluster", remedy: "use --file with a copy that names only spare machines")
+            "\(path) names machines of the real cluster",
+            remedy: "use --file with a copy that names only spare machines")
     }
 
     private func checkArguments(_ file: ClusterFile) throws {

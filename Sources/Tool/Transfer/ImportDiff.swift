@@ -57,7 +57,8 @@ package final class ImportDiff {
         members += counts.map { .init($0.name, .int(Int64($0.records))) }
         members += [
             .init("fields", .object(fields.map { .init($0.field.name, .int(Int64($0.records))) })),
-            .init("new_keys", .array(plan.newKeys.map { .string($0) })), .init("examples", .array(examples.flatMap(rows))),
+            .init("new_keys", .array(plan.newKeys.map { .string($0) })),
+            .init("examples", .array(examples.flatMap(rows))),
         ]
         var report = Report(schema: "kho.import.diff/1", body: .object(members))
         if !examples.isEmpty {

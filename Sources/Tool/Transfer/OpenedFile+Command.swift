@@ -44,7 +44,8 @@ extension OpenedFile {
         if let source, source != dataset.code {
             StandardStreams.warn("the workbook was exported from dataset \(source), not from \(dataset.code)")
         } else if let column = records.versionColumn, column.keyTag != dataset.versionKey?.tag {
-            StandardStreams.warn("the workbook was downloaded with other rights, so each row that differs is a conflict")
+            StandardStreams.warn(
+                "the workbook was downloaded with other rights, so each row that differs is a conflict")
         }
     }
 

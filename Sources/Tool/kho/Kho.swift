@@ -58,7 +58,7 @@ struct Kho: ParsableCommand {
         ]),
         ("Operators'", [
             ("deploy", DeployCommand.self), ("restore", RestoreCommand.self), ("cluster", ClusterCommand.self),
-            ("cert", CertCommand.self),
+            ("cert", CertCommand.self), ("requests", RequestsCommand.self),
         ]),
         (ExpertHelp.title, [
             ("init", InitCommand.self), ("member", MemberCommand.self), ("node", NodeCommand.self),

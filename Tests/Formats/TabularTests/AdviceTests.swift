@@ -17,6 +17,7 @@ import Testing
     private static let withCluster: [String: String] = [
         "resume": "TransferTests", "rejects": "TransferTests", "keep-changes": "InterruptedImportTests",
         "whole": "PartialImportTests", "mirror": "PartialImportTests", "remove-at-most": "PartialImportTests",
+        "diff": "../HTTP/StewardPagesTests/EditingTests", "overwrite": "../HTTP/StewardPagesTests/EditingTests",
     ]
     /// Beginnings of texts whose options say nothing of how a file is read.
     private static let unrelated: [String] = [
@@ -69,7 +70,7 @@ import Testing
                 && !Self.unrelated.contains(where: literal.pieces[0].hasPrefix)
         }
         #expect(texts.count > 60)
-        #expect(all.count - texts.count == 27, "follow the new advice in a test with a cluster, then count it here")
+        #expect(all.count - texts.count == 29, "follow the new advice in a test with a cluster, then count it here")
         // A text that the sources have twice needs two cases.
         for text in texts {
             let needed: Int = texts.count { $0.pieces == text.pieces }

@@ -7,7 +7,8 @@ struct EditedSheet {
     var rows: [[String]] = []
 
     init(of dataset: String, prefix: String = "", by person: Person) async throws {
-        let page = try await person.post("/en/catalogue/\(dataset)/records.xlsx", [("purpose", "Sửa"), ("prefix", prefix)])
+        let page = try await person.post(
+            "/en/catalogue/\(dataset)/records.xlsx", [("purpose", "Sửa"), ("prefix", prefix)])
         try #require(page.status == 200, "\(page.text)")
         let reader = try Workbook(InputFile(page.body, name: "")).rows(of: 0)
         var row = FileRow()

@@ -12,7 +12,8 @@ import Testing
     init() async throws {
         office = try StewardOffice.shared()
         let clerks = [("owner", "owner"), ("owner", "colleague"), ("health", "health")]
-        try office.apply(clerks.map { "- {kind: principal, agency: \($0), code: \($1), clerk: true}" }.joined(separator: "\n"))
+        try office.apply(
+            clerks.map { "- {kind: principal, agency: \($0), code: \($1), clerk: true}" }.joined(separator: "\n"))
         clerk = try await office.clerk("owner", records: "write")
     }
 
@@ -25,7 +26,9 @@ import Testing
     }
 
     /// The exit status of `kho import`, and all that it has printed.
-    private func imported(_ file: [UInt8], _ words: String..., as name: String = "owner") throws -> (status: Int32, text: String) {
+    private func imported(_ file: [UInt8], _ words: String..., as name: String = "owner") throws -> (
+        status: Int32, text: String
+    ) {
         let path = office.cluster.folder + "/sent.csv"
         try FileAccess.replace(path, file)
         let result = try office.cluster.run(["import", "-f", path] + words, as: name)
@@ -51,17 +54,25 @@ import Testing
         second.rows[0][1] = "late"
         second.rows[4][1] = "back"
         let plan = try imported(second.csv, "kin", "--diff", "-o", "csv")
-        #expect(plan.status == 65 && plan.text.contains("gone,6,A5,finding,,back") && plan.text.contains("conflict,2,A1"))
+        #expect(
+            plan.status == 65 && plan.text.contains("gone,6,A5,finding,,back") && plan.text.contains("conflict,2,A1"))
         #expect(try imported(second.csv, "kin").text.contains("deleted after the download"))
         #expect(try await stored("kin") == both)
-        #expect(try imported(second.csv, "kin", "--overwrite").status == 0)
+        // Sorted without the versions, the row of A5 looks like a copy of another.
+        var shifted = second
+        (shifted.rows[3][2], shifted.rows[4][2]) = (second.rows[4][2], second.rows[3][2])
+        for sheet in [second, shifted] { #expect(try imported(sheet.csv, "kin", "--overwrite").status == 65) }
+        #expect(try await stored("kin") == both.merging(["A1": ["late"]]) { $1 })
+        second.rows[4][2] = ""
+        #expect(try imported(second.csv, "kin").status == 0)
         #expect(try await stored("kin") == both.merging(["A1": ["late"], "A5": ["back"]]) { $1 })
     }
 
     @Test func aFormCorrectsAddsAndDeletesAndLeadsBackToTheSearch() async throws {
         let key = "024000000011"
         let path = "/en/datasets/ho/records"
-        let found = OpenForm(person: clerk, path: path, page: try await clerk.post(path, [("purpose", "Sửa"), ("q", "ho 11")]))
+        let found = OpenForm(
+            person: clerk, path: path, page: try await clerk.post(path, [("purpose", "Sửa"), ("q", "ho 11")]))
         let record = try await found.follow(key)
         #expect(try await record.follow("Back to the records").rows() == found.rows())
         let form = try await record.follow("Change this record")
@@ -88,8 +99,12 @@ import Testing
              fields: [name], purpose: p, recordsADay: 3}
             """)
         let commune = Person(port: clerk.port, token: try office.token("health"))
-        func rows(_ count: Int) -> [UInt8] { Array(("cccd,name\n" + (1...count).map { "02400000000\($0),Sửa\n" }.joined()).utf8) }
-        #expect(try await commune.upload(Array("cccd,name\n24000000001,Sửa\n".utf8), to: "ho").text.contains("dropped zeros"))
+        func rows(_ count: Int) -> [UInt8] {
+            Array(("cccd,name\n" + (1...count).map { "02400000000\($0),Sửa\n" }.joined()).utf8)
+        }
+        #expect(
+            try await commune.upload(Array("cccd,name\n24000000001,Sửa\n".utf8), to: "ho").text.contains(
+                "dropped zeros"))
         #expect(try await commune.upload(rows(3), to: "ho").text.contains("takes 4 records of the daily limit, and 3"))
         let check = try await commune.upload(rows(2), to: "ho").press("language").press("language")
         #expect(try await check.commit().fact("Written") == "2")
@@ -100,7 +115,8 @@ import Testing
 
     @Test(arguments: [false, true]) func aCommunesOwnExportImports(readsMore: Bool) async throws {
         let terms = "kind: agreement, dataset: ho, consumer: tax/system, purpose: p"
-        try office.apply("{\(terms), code: own, actions: [get, scan, write], fields: [name], where: \"commune = 'tan-yen'\"}")
+        try office.apply(
+            "{\(terms), code: own, actions: [get, scan, write], fields: [name], where: \"commune = 'tan-yen'\"}")
         if readsMore { try office.apply("{\(terms), code: all, actions: [get, scan], fields: [capital]}") }
         try office.load("ho", ["cccd,name,commune", "024000000006,Trước,Tân Yên"])
         var expected = try await stored("ho")

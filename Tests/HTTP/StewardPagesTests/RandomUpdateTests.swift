@@ -30,7 +30,8 @@ import Testing
         let fields = Self.names.map { "{name: \($0), kind: string, sensitivity: personal}" }.joined(separator: ", ")
         var objects = ["owner", "tax"].map { "- {kind: principal, agency: \($0), code: \($0), clerk: true}" }
         for (number, agreements) in Self.rights.enumerated() {
-            objects.append("- {kind: dataset, code: d\(number), owner: owner, class: sharedOnRequest, fields: [\(fields)]}")
+            objects.append(
+                "- {kind: dataset, code: d\(number), owner: owner, class: sharedOnRequest, fields: [\(fields)]}")
             objects += agreements.enumerated().map {
                 "- {kind: agreement, code: t\(number)\($0), dataset: d\(number), consumer: tax/tax, purpose: p, \($1)}"
             }
@@ -49,7 +50,9 @@ import Testing
         let (code, prefix) = ("d\(rights)", "s\(seed)k")
         let id = try #require(try await client.describe(code: code)).id
         var downloaded = World()
-        for number in 10..<34 { downloaded[prefix + "\(number)"] = ["a0", "b0", number % 4 == 0 ? "other" : "own", "n0"] }
+        for number in 10..<34 {
+            downloaded[prefix + "\(number)"] = ["a0", "b0", number % 4 == 0 ? "other" : "own", "n0"]
+        }
         try await write(downloaded, over: [:], to: id)
 
         var sheet = try await EditedSheet(of: code, prefix: prefix, by: clerk)
@@ -81,7 +84,9 @@ import Testing
             let (line, key) = (String(offset + 2), row[0])
             let note: Comment = "seed \(seed), \(key)"
             let cells = plan.filter { $0[0] == line && (["New", "Changed"].contains($0[2]) || ticked.contains(line)) }
-            if row[1] == "mine", downloaded[key] != nil, before[key] == downloaded[key] { #expect(cells.count == 1, note) }
+            if row[1] == "mine", downloaded[key] != nil, before[key] == downloaded[key] {
+                #expect(cells.count == 1, note)
+            }
             if hasVersions, downloaded[key] != nil {
                 if row[1] != "mine", hasAllColumns { #expect(cells.isEmpty && !offered.contains(line), note) }
                 if checked[key]?[0] != "a0" { #expect(cells.isEmpty || ticked.contains(line), note) }

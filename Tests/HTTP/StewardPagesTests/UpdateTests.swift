@@ -55,7 +55,7 @@ import Testing
         #expect(back.text.contains("undo a colleague") && back.rows("sample").map { $0[0] } == ["cu Row 2"])
         try office.load("xa", ["key,name", "cu,Mới", "sau,Sau"])
         let check = try await clerk.upload(workbook, to: "xa", others: "delete")
-        #expect(check.text.contains("undo a colleague's work") && check.text.contains("not deleted:sau"))
+        #expect(check.text.contains("and records were changed on") && check.text.contains("not deleted:sau"))
         let result = try await check.commit()
         #expect(["Written", "Deleted"].map(result.fact) == ["1", "0"])
     }

@@ -111,6 +111,7 @@ examples 'dataset undo'
 examples 'dataset delete'
 examples 'disclosure record-loss'
 examples audit
+examples requests
 examples 'cluster configure'
 examples 'node rewrite'
 examples 'node drain'

@@ -60,6 +60,29 @@ extension ClientTests {
             await end(client, dying, foreign, own)
         }
 
+        @Test func aClientLearnsOtherNodesAndReportsTheChange() async throws {
+            let other = try await node("other")
+            let silent = try await ScriptedNode.start(
+                .init(answersPings: false, name: "q1", queryNodes: [other.endpoint]))
+            var settings = settings
+            settings.learnsNodes = true
+            let (client, said) = (try client(silent, settings: settings), Shared(""))
+            client.onChangeOfNode { text in said.change { $0 += text } }
+            #expect(try await who(client) == .string("other"))
+            #expect(said.value == "changed from node q1 to \(client.node) at \(other.endpoint)")
+            await end(client, silent, other)
+        }
+
+        @Test func aCallIsCancelledWhileItWaitsForAGreeting() async throws {
+            let mute = try await ScriptedNode.start(.init(greets: false))
+            let client = try client(mute, settings: KhoSettings(deadline: .seconds(30), connectTimeout: .seconds(60)))
+            let call = Task { try await client.identity() }
+            while mute.connectionCount == 0 { try await Task.sleep(for: .milliseconds(5)) }
+            call.cancel()
+            await #expect(throws: KhoError.cancelled) { try await call.value }
+            await end(client, mute)
+        }
+
         @Test func aClientReturnsToTheFirstNode() async throws {
             let isDown = Shared(true)
             let first = try await ScriptedNode.start(

@@ -40,6 +40,7 @@ final class ScriptedNode: Sendable {
         var clusterID = ClusterID(high: 1, low: 2)
         var isImpaired = false
         var greets = true
+        var queryNodes: [String] = []
         /// What is done with a request; on the connection's event loop.
         var script: @Sendable (Seen, NodeConnection) -> Void = { _, _ in }
     }
@@ -176,6 +177,7 @@ private final class NodeHandler: ChannelInboundHandler {
                     clusterName: Certificates.cluster,
                     clusterID: node.behaviour.clusterID, time: 0)
             welcome.isImpaired = node.behaviour.isImpaired
+            welcome.queryNodes = node.behaviour.queryNodes
             if node.behaviour.greets { send(welcome, 0, false) }
         case .bind where body == [0, 0]:
             guard node.behaviour.binds, let handle = state.giveHandle() else {

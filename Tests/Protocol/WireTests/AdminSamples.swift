@@ -35,6 +35,16 @@ struct AdminSamples {
             return .init(
                 .nodeAudit, [["since": 1, "until": 2, "from": position]],
                 ["acts": [act], "gaps": ["why"], "next": position], ["acts": [], "gaps": []])
+        case .nodeRequests:
+            let position: Document = ["file": 12, "offset": 4_096]
+            let line: Document = [
+                "time": "2026-12-01T08:30:00.000Z", "consumer": "a/b", "operation": "scan", "dataset": "d", "case": "7",
+                "error": "KHO-4002", "reason": "why", "queue": 1, "barrier": 2, "work": 3, "sync": 4, "examined": 5,
+                "index": "name", "count": 1,
+            ]
+            return .init(
+                .nodeRequests, [["since": 1, "until": 2, "consumer": "a/b", "from": position]],
+                ["requests": [line], "droppedUntil": "2026-12-01T08:00:00.000Z", "next": position], ["requests": []])
         case .nodeDrain:
             return .init(
                 .nodeDrain, [["on": true], ["on": false, "clients": false]], ["name": "n1", "draining": true])

@@ -151,6 +151,7 @@ struct ConfigurationKey {
             How long an event loop polls after answering reads, before it sleeps. Set 0 if you pay for processor \
             time, or if `top` should show the real load.
             """),
+        Self("loops.slow_milliseconds", .value("100"), "The time from which `kho requests` lists a request."),
     ]
 
     static let ofTheGateway: [Self] = [

@@ -80,7 +80,7 @@ import Testing
             clientLoops: 3))
         #expect([node.tickMilliseconds, node.electionTicks, node.heartbeatTicks] == [5, 20, 4])
         #expect(node.backupKey == "b")
-        #expect(NodeConfiguration.keys.count == 38)
+        #expect(NodeConfiguration.keys.count == 39)
         #expect(node.rewriteDays == 0)
         #expect(node.disclosures == .init(folder: "/log/disclosures", keepDays: 800))
     }
@@ -102,7 +102,8 @@ import Testing
             if words.hasPrefix("["), let end = words.firstIndex(of: "]") { section = words[words.index(after: words.startIndex)..<end] + "." }
             if let sign = words.firstIndex(of: "=") { named.insert(section + words[..<sign].trimmingPrefix { $0 == " " }.prefix { $0 != " " }) }
         }
-        let notOfAStorageNode: Set = ["listen.client", "advertise.client", "limits.connections", "loops.clients", "loops.busy_poll_microseconds", "backup.key"]
+        let notOfAStorageNode: Set = ["listen.client", "advertise.client", "limits.connections", "loops.clients", "loops.busy_poll_microseconds",
+            "loops.slow_milliseconds", "backup.key"]
         for key in NodeConfiguration.keys where !notOfAStorageNode.contains(key) { #expect(named.contains(key), "\(key)") }
     }
 

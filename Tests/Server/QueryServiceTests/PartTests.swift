@@ -67,7 +67,6 @@ import Wire
         requests.add(9_000, .batch, isLargeWrite: true, on: 64)
         #expect(requests.sum == 14_108 && requests.largeWrites == 1)
         #expect([4_096, 1, 64].map { requests.operation(of: $0) } == [.multiGet, .get, .batch])
-        #expect(requests.nanoseconds(since: 64) < 60_000_000_000 && requests.nanoseconds(since: 5_000) == 0)
         let answered = [4_096, 2, 4_096, 64, 1, 5_000].map { requests.remove($0) }
         #expect(answered.map(\.isLargeWrite) == [false, false, false, true, false, false])
         #expect(answered.map(\.isGet) == [false, true, true, false, true, true])

@@ -43,15 +43,19 @@ enum FixedLogOfLevel6 {
             return .catalogueChanges([.init(kind: .agreement, document: terms)], actor: PrincipalID(2))
         case 3:
             let value = Value.string(random.next() % 2 == 0 ? "new" : "newer")
-            var update = WriteOperation(kind: .update, dataset: DatasetID(8), key: [0x31], fields: [.init(FieldID(1), value)])
+            var update = WriteOperation(
+                kind: .update, dataset: DatasetID(8), key: [0x31], fields: [.init(FieldID(1), value)])
             if random.next() % 3 > 0 { update.shownDigest = ShownDigest.of([(FieldID(1), .string("new"))]) }
             return .write(
-                .init(principal: PrincipalID(4), session: .none, sequence: 0, policyIndex: LogIndex(0), operations: [update]))
+                .init(
+                    principal: PrincipalID(4), session: .none, sequence: 0, policyIndex: LogIndex(0),
+                    operations: [update]))
         case 4:
             let field: Document = ["name": "a", "kind": "string", "sensitivity": "public"]
             let parts: [Document] = [["a"], ["b"], .null]
             let dataset: Document = [
-                "code": "joined", "owner": "a", "class": "open", "fields": [field], "keyFrom": parts[Int(random.next() % 3)],
+                "code": "joined", "owner": "a", "class": "open", "fields": [field],
+                "keyFrom": parts[Int(random.next() % 3)],
             ]
             return .catalogueChanges([.init(kind: .dataset, document: dataset)], actor: PrincipalID(2))
         default: return nil

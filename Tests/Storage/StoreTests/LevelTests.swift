@@ -101,9 +101,9 @@ import Testing
     @Test func whatLevel6AddedMakesWhatItMade() throws {
         let entries = FixedLogOfLevel6.entries(count: 2_000)
         let made = try digests(of: entries.prefix(2_000))
-        #expect(made.log == "53d4041b8f7c4871b8230ded0ba8ebc66e3e40e4e49b6bedf6aaca3372b80dd2")
-        #expect(made.state == "c1c891a93d3e5647e147e773d71f222bd3283a4c43b0bc6ce64f2bb47b8ad063")
-        #expect(made.answers == "58205bba29e644f03de06eae01577fd8eb5e3ac3b3f0500e3147feefa35bfc0f")
+        #expect(made.log == "b4b14cda899ff31c906dfb4747896f522441608111f7e541ba07e193465a24a8")
+        #expect(made.state == "2839638b381d11e4ea1843d8b554949b2a8124777301cc3ffa11da22f113bd7f")
+        #expect(made.answers == "9d6b427ce3332532fd6ab54170613f2fef76da979e21fd3114c3e31d1d0591c1")
         let world = try Fixture()
         _ = try FixedLog.digests(of: entries, in: world.store)
         #expect(try world.catalogue.agreements.contains { $0.extended != nil && $0.recordsADay != nil })

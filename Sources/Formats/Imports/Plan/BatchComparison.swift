@@ -16,7 +16,9 @@ struct BatchComparison: Sendable {
         rules.codes = await codes.table()
         var writes: [MappedRecord] = []
         for (row, stored) in zip(rows, try await reader.records(rows.map(\.key), fields: rules.fields(for: rows))) {
-            if let time = stored?.modifiedTime?.milliseconds { outcome.changedAt = max(outcome.changedAt ?? time, time) }
+            if let time = stored?.modifiedTime?.milliseconds {
+                outcome.changedAt = max(outcome.changedAt ?? time, time)
+            }
             switch rules.verdict(on: row, stored) {
             case .rejected(let reject):
                 // Without versions, a forbidden change stops the import, as it does if a node finds it.

@@ -86,7 +86,8 @@ final class CodeTableReader: Sendable {
 
     private func list(_ id: DatasetID) async throws(KhoError) -> CodeTable.List? {
         // A partial reader may know further codes by `get`.
-        guard let described = try await client.describe(id), described.actions.contains(.scan), !described.hasPersonalKey,
+        guard let described = try await client.describe(id), described.actions.contains(.scan),
+            !described.hasPersonalKey,
             described.summary?.figures != nil || described.sharing != .sharedOnRequest
         else { return nil }
         let fields = described.schema.fields.filter { $0.sensitivity < .personal && options.takesNames }

@@ -38,7 +38,8 @@ package struct RecordChange: Equatable, Sendable {
         case .put: operation.fields.map { ($0.id, .null, $0.value) }
         case .delete: old.map { ($0.id, $0.value, .null) }
         case .update:
-            operation.fields.map { field in (field.id, old.first { $0.id == field.id }?.value ?? .withheld, field.value) }
+            operation.fields.map { field in (field.id, old.first { $0.id == field.id }?.value ?? .withheld, field.value)
+            }
         }
     }
 

@@ -33,6 +33,8 @@ struct RecordComparison: Sendable {
     private let versions: Versions
     private let isWhole: Bool
     private let overwrites: Bool
+    private let hasOnlyEdits: Bool
+    private let downloadedKeys: Set<UInt32>
     private let isExact: Bool
     private let writeOnly: FieldMask
     private let writable: FieldMask
@@ -42,6 +44,8 @@ struct RecordComparison: Sendable {
         self.dataset = dataset
         isWhole = options.isWhole
         overwrites = options.overwrites
+        hasOnlyEdits = options.hasOnlyEdits
+        downloadedKeys = options.downloadedKeys
         isExact = !options.isFromSpreadsheet && column?.dataset != dataset.code
         writeOnly = FieldMask(dataset.writeOnly)
         writable = dataset.writable
@@ -84,6 +88,9 @@ struct RecordComparison: Sendable {
             let nothing = WriteOperation(kind: .update, dataset: dataset.id, key: row.key)
             return .change(RecordChange(kind: kind, line: row.line, operation: nothing))
         }
+        if kind == .gone, hasOnlyEdits {
+            return .rejected(Reject(line: row.line, rule: .conflict, message: "the record was deleted meanwhile"))
+        }
         values = codes.withCodes(values).filter { differs($0.0, $0.1, stored) }
         // In a conflict, such a difference may be the other writer's.
         if kind == .conflict, values.contains(where: { writable.contains($0.0) }) {
@@ -91,7 +98,7 @@ struct RecordComparison: Sendable {
         }
         if stored != nil, values.isEmpty { return .unchanged }
         if let reject = reject(of: values, in: row, isNew: stored == nil) { return .rejected(reject) }
-        if overwrites { kind = stored == nil ? .new : .changed }
+        if overwrites, kind == .conflict { kind = .changed }
         var operation = WriteOperation(
             kind: stored == nil ? .put : .update, dataset: dataset.id, key: row.key,
             condition: stored == nil ? .absent : .none, fields: values.map { .init($0.0, $0.1) })
@@ -112,12 +119,14 @@ struct RecordComparison: Sendable {
     /// For a row that differs from its record.
     private func kind(of row: MappedRecord, _ stored: Record?) -> RecordChange.Kind {
         guard hasVersions else { return stored == nil ? .new : .changed }
-        // The writer has added the row, so the download did not have the record.
-        let added: RecordChange.Kind = stored == nil ? .new : .conflict
-        guard let shown = row.version else { return added }
-        guard case .own(let key) = versions else { return stored == nil ? .gone : .conflict }
+        guard case .own(let key) = versions else {
+            return stored != nil ? .conflict : row.version == nil ? .new : .gone
+        }
         let sent = key.version(of: row.key, row.values)
-        guard sent.key == shown.key else { return added }
+        guard let shown = row.version, sent.key == shown.key else {
+            // The writer has added the row, or has sorted the other columns without the versions.
+            return stored != nil ? .conflict : downloadedKeys.contains(sent.key) ? .gone : .new
+        }
         guard sent != shown else { return .outdated }
         guard let now = stored?.fields.map({ ($0.id, $0.value) }) else { return .gone }
         guard key.version(of: row.key, now) != shown else { return .changed }
@@ -135,9 +144,15 @@ struct RecordComparison: Sendable {
             return Reject(line: row.line, rule: .refused, message: message)
         }
         for (field, value) in values {
-            if value == .withheld { return reject(field, .withheld, "the value was withheld when the file was exported") }
-            if !writable.contains(field) { return reject(field, .refused, "you may read this field, but not change it") }
-            if let message = codes.fault(of: value, in: field) { return reject(field, .schema(.notInCodeList), message) }
+            if value == .withheld {
+                return reject(field, .withheld, "the value was withheld when the file was exported")
+            }
+            if !writable.contains(field) {
+                return reject(field, .refused, "you may read this field, but not change it")
+            }
+            if let message = codes.fault(of: value, in: field) {
+                return reject(field, .schema(.notInCodeList), message)
+            }
         }
         guard isNew else { return nil }
         let missing = dataset.schema.fields.first { field in field.required && !values.contains { $0.0 == field.id } }

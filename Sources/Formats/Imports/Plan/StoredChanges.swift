@@ -58,7 +58,9 @@ package final class StoredChanges: RecordSource {
     package func next() throws(FileRefusal) -> (line: Int, outcome: RecordMapping.Outcome)? {
         while true {
             while let change = rest.popFirst() {
-                guard change.kind.needsChoice ? chosen.contains(change.line) : change.kind != .outdated else { continue }
+                guard change.kind.needsChoice ? chosen.contains(change.line) : change.kind != .outdated else {
+                    continue
+                }
                 return (change.line, .record(change.record))
             }
             guard let block = try nextBlock() else { return nil }

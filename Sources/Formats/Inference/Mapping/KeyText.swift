@@ -26,7 +26,9 @@ package struct KeyText: Sendable {
     /// Why an import would reject this key; nil if it would not.
     package static func failure(of key: [UInt8]) -> Failure? {
         key.withUnsafeBytes { text in
-            do throws(Failure) { _ = try KeyText(reading: Reading(columns: []), digits: 0).key(.string, text) } catch { return error }
+            do throws(Failure) { _ = try KeyText(reading: Reading(columns: []), digits: 0).key(.string, text) } catch {
+                return error
+            }
             return nil
         }
     }

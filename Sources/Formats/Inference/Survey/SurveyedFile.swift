@@ -28,7 +28,9 @@ package struct SurveyedFile {
     private let versionIndex: Int?
 
     /// Nil unless the file is a workbook with the second sheet of an export.
-    package var origin: Workbook.Origin? { if case .sheet(let workbook, _) = layout.rows { workbook.origin } else { nil } }
+    package var origin: Workbook.Origin? {
+        if case .sheet(let workbook, _) = layout.rows { workbook.origin } else { nil }
+    }
 
     /// Whether the file has a column for the key. It reads only the beginning.
     package static func hasKey(_ file: InputFile, names: ColumnNames, _ options: ReadingHints) -> Bool {
@@ -99,6 +101,17 @@ package struct SurveyedFile {
         records.wrappedKeys = wrappedKeys
         records.versionIndex = versionIndex
         return records
+    }
+
+    /// `RowVersion.key` of all versions in the file. It reads the file once more.
+    package func versionedKeys() throws(FileRefusal) -> Set<UInt32> {
+        guard let versionIndex else { return [] }
+        let reader = try layout.open()
+        var (row, keys) = (FileRow(), Set<UInt32>())
+        while try reader.next(&row) {
+            if let version = row.withText(at: versionIndex, { RowVersion(text: $0) }) { keys.insert(version.key) }
+        }
+        return keys
     }
 }
 
@@ -173,7 +186,8 @@ package final class FileRecords {
                 return [Reject(line: row.line, column: column, rule: .missingKey, message: aside.kind.rawValue)]
             }
             // A row whose values were cleared is one that was deleted.
-            if let versionIndex, row.cells.indices.allSatisfy({ $0 == versionIndex || row.withText(at: $0, \.isEmpty) }) {
+            if let versionIndex, row.cells.indices.allSatisfy({ $0 == versionIndex || row.withText(at: $0, \.isEmpty) })
+            {
                 continue
             }
             let known = mapping.reading.columns.count

@@ -199,6 +199,7 @@ extension Problem {
         if let retryAfter { response.headers.add(name: "Retry-After", value: "\(retryAfter)") }
         response.headers.add(name: "Cache-Control", value: "no-store")
         response.closes = closes
+        response.note.error = number
         return response.disclosing(disclosure)
     }
 }

@@ -78,8 +78,22 @@ package struct AnswerNote: Sendable {
     package var principal = ""
     /// The first id of the disclosure log behind the answer; 0 without one.
     package var disclosure: UInt64 = 0
+    /// The number of the error; 0 without one.
+    package var error: UInt16 = 0
+    /// The trace id of the request's `traceparent`; empty without one.
+    private(set) var trace: String = ""
     /// How long the request has waited for a change, which says nothing of the service's speed.
     package var waitedNanoseconds: UInt64 = 0
+
+    /// With the id of a `traceparent` as W3C Trace Context defines it. Nothing else gets into the log that way.
+    func traced(by head: HTTPRequestHead?) -> AnswerNote {
+        guard let parts = head?.headers.first(name: "traceparent")?.utf8.split(separator: UInt8(ascii: "-")),
+            parts.prefix(4).map(\.count) == [2, 32, 16, 2], parts[1].allSatisfy("0123456789abcdef".utf8.contains)
+        else { return self }
+        var note = self
+        note.trace = String(decoding: parts[1], as: UTF8.self)
+        return note
+    }
 
     /// Takes the time until now for waiting, up to so many milliseconds: a node does not say how long it has waited.
     mutating func leaveOut(wait milliseconds: Int, since began: MonotonicTime) {

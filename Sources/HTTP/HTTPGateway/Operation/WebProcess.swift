@@ -99,10 +99,10 @@ package enum WebProcess {
 
     private static let standardError = LineWriter(descriptor: 2)
 
-    /// Writes a line on the standard error. It is written before this returns, unless the reader hangs.
-    package static func say(_ text: String) {
+    /// Writes a line on the standard error. If it `waits`, it is written before this returns, unless the reader hangs.
+    package static func say(_ text: String, waits: Bool = true) {
         standardError.add("kho-http: \(text)\n")
-        standardError.flush()
+        if waits { standardError.flush() }
     }
 
     /// Raises the limit of open files, since each connection is a descriptor.
@@ -142,11 +142,12 @@ package final class RunningService: Sendable {
         let tls = KhoTLS(
             certificate: configuration.tls.certificate, key: configuration.tls.key,
             authority: configuration.tls.authority ?? "")
+        var settings = KhoSettings(program: "kho-http", programVersion: Version.current)
+        (settings.spreads, settings.learnsNodes) = (configuration.spreads, true)
         do throws(KhoError) {
-            client = try KhoClient(
-                endpoints: configuration.spreads ? configuration.nodes.shuffled() : configuration.nodes, tls: tls,
-                settings: KhoSettings(program: "kho-http", programVersion: Version.current))
+            client = try KhoClient(endpoints: configuration.nodes, tls: tls, settings: settings)
         } catch { throw StartError(text: "\(error)") }
+        client.onChangeOfNode { WebProcess.say($0, waits: false) }
         log = configuration.logsRequests ? RequestLog() : nil
         let listen = try configuration.listenTLS.map(ListenTLS.init)
         certificates = WebCertificates(client: client, listen: listen) { WebProcess.say($0) }

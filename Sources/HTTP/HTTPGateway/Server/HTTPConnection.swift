@@ -181,10 +181,8 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     /// Sends `100 Continue` to a client that waits for it.
     private func askForBody() {
-        guard let output, head?.headers.first(name: "expect")?.equalsIgnoringCase("100-continue") == true else {
-            return
-        }
-        output.send(ResponseEncoder.goOn)
+        guard head?.headers.first(name: "expect")?.equalsIgnoringCase("100-continue") == true else { return }
+        output?.send(ResponseEncoder.goOn)
     }
 
     private func answer() {
@@ -253,7 +251,9 @@ final class HTTPConnection: ChannelDuplexHandler {
         let isEarly = phase == .receiving && incoming != nil
         if isEarly { enter(.answering) }
         if isEarly, response.lingers { dropped = 0 }
-        guard phase == .answering, let output else { return }
+        let note = response.note.traced(by: head)
+        guard let output else { return responder.ended(.abandoned(note, began: since)) }
+        guard phase == .answering else { return }
         forgetBody()
         if case let .bytes(bytes) = response.body, bytes.readableBytes > Self.smallBytes {
             guard settings.bodies.add(bytes.readableBytes) else { return refuse(.overBudget) }
@@ -261,7 +261,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
         let encoder = ResponseEncoder(response, to: head, mustClose: isEarly || isLastRead || settings.isStopping)
         var answer = Outgoing(
-            status: response.status.code, note: response.note, permit: response.permit, began: since, encoder: encoder)
+            status: response.status.code, note: note, permit: response.permit, began: since, encoder: encoder)
         since = .now()
         switch response.body {
         case let .bytes(bytes) where encoder.hasBody && bytes.readableBytes > Self.smallBytes:

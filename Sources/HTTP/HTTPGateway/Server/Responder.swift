@@ -35,3 +35,12 @@ package struct EndedAnswer: Sendable {
     package let began: MonotonicTime
     package let isWhole: Bool
 }
+
+extension EndedAnswer {
+    /// Of a request whose sender went before the answer began. The status is the one that nginx logs for this.
+    static func abandoned(_ note: AnswerNote, began: MonotonicTime) -> EndedAnswer {
+        var note = note
+        note.error = 0
+        return EndedAnswer(status: 499, note: note, bytes: 0, began: began, isWhole: false)
+    }
+}

@@ -1,7 +1,6 @@
 import Configuration
 import Core
 import KhoClient
-import Logging
 import NIOCore
 import NIOHTTP1
 
@@ -105,7 +104,7 @@ package final class WebService: Responder {
         // The probe logs why.
         if answer.status == HTTPResponseStatus.serviceUnavailable.code { probe?.ask() }
         metrics.count(answer)
-        log?.write(answer)
+        log?.write(answer, node: callers.anonymous.client.node)
     }
 
     private func answer(

@@ -89,7 +89,8 @@ extension DatasetPages {
         if let path = site.api(of: published), ![".", ".."].contains(key) {
             api = " · \(site.link("\(path)/records/\(key.percentEncoded)", [], site.unfollowed, "JSON"))"
         }
-        let results = site.link("\(address)/records", site.parameters(of: back), "", "\(words.say("Back to the records"))")
+        let results = site.link(
+            "\(address)/records", site.parameters(of: back), "", "\(words.say("Back to the records"))")
         let way: HTML = back.isEmpty ? "" : "\(results) · "
         let all = published.actions.contains(.scan) ? words.say("All records") : words.say("Look up another record")
         return page(

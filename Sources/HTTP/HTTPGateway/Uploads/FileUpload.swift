@@ -61,7 +61,7 @@ package struct FileUpload: Sendable {
     /// Reads the whole file once, to find out how it is written.
     package func open(_ file: InputFile) async throws(FileRefusal) -> OpenedFile {
         try await OpenedFile(file, arguments.hints, for: view.description, isWhole: arguments.isWhole) {
-            await CodeDigits(of: view.description, by: caller.client)
+            await CodeDigits(of: view.description, by: caller.client, context: context)
         }
     }
 
@@ -70,7 +70,10 @@ package struct FileUpload: Sendable {
         do throws(KhoError) {
             return try await MirrorPlan(
                 of: view.description, keeping: keys, by: caller.client, timeout: Self.timeout, context: context,
-                after: (input.versions(of: view.description)?.index, input.source == view.description.code ? input.exportTime : nil))
+                after: (
+                    input.versions(of: view.description)?.index,
+                    input.source == view.description.code ? input.exportTime : nil
+                ))
         } catch { throw caller.problem(error) }
     }
 
@@ -114,7 +117,8 @@ package struct FileUpload: Sendable {
                 do throws(KhoError) {
                     let removed = try await mirror.remove(
                         from: view.description, by: caller.client, timeout: Self.timeout, after: summary.removed,
-                        wrote: { journal.outcome.progress.noteWrite(at: $0) }, spared: { journal.outcome.spared.append($0.text) })
+                        wrote: { journal.outcome.progress.noteWrite(at: $0) },
+                        spared: { journal.outcome.spared.append($0.text) })
                     journal.outcome.removed = removed
                 } catch { throw .client(error) }
             }

@@ -43,7 +43,8 @@ struct ClerkSite: TableSite {
             return " \(mayAdd ? add : "") <a href=\"\(start)/update\">\(visit.say("Update from a file"))</a>"
         }
         let label: HTML = "\(visit.say("Change this record"))"
-        return "<p class=\"buttons\">\(link(start + "/edit", [("key", key), ("back", back)], style: "button", "", label))</p>"
+        return
+            "<p class=\"buttons\">\(link(start + "/edit", [("key", key), ("back", back)], style: "button", "", label))</p>"
     }
 
     func frame(_ page: TablePage, of dataset: PublishedDataset, in language: Language) -> HTML {

@@ -42,7 +42,9 @@ struct Address: Sendable {
     }
 
     /// Whether it is that of a dataset's page of this name.
-    func isPage(_ name: String) -> Bool { [.datasets, .catalogue].contains(section) && path.count == 3 && path[2] == name }
+    func isPage(_ name: String) -> Bool {
+        [.datasets, .catalogue].contains(section) && path.count == 3 && path[2] == name
+    }
 
     func parameter(_ name: String) -> String? { query.first { $0.name == name }?.value }
 

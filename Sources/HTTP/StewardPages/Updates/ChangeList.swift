@@ -33,7 +33,8 @@ struct ChangeList: Sendable {
             [name(change)] + fields.map { "\(isolated: shown(change.operation.value(of: $0.id) ?? .null))" }
         }
         let title = words.say("New records")
-        let advice = words.say("Check each “\(pages.keyTitle)”: a mistyped one makes a second record, and a deleted record would return.")
+        let advice = words.say(
+            "Check each “\(pages.keyTitle)”: a mistyped one makes a second record, and a deleted record would return.")
         let table = Markup.table("sample", label: title, [pages.keyTitle] + fields.map(\.label), rows)
         let warning: HTML = check.dataset.summary?.figures?.records == 0 ? "" : Markup.warning(advice)
         return "\(heading(title, count))\(warning)\(table)\(further(plan.newKeys, of: count))"
@@ -49,7 +50,9 @@ struct ChangeList: Sendable {
             let (column, records) = (most.field.label, pages.number(most.records))
             parts.append(
                 Markup.warning(
-                    words.say("“\(column)” changes in \(records) records. If you have edited fewer, its cells may have moved by a row.")))
+                    words.say(
+                        "“\(column)” changes in \(records) records. If you have edited fewer, its cells may have moved by a row."
+                    )))
         }
         parts.append(Markup.facts(columns.map { ($0.field.label, pages.number($0.records)) }))
         let rows = examples.map { change -> [HTML] in [name(change), cells(of: change)] }
@@ -72,7 +75,8 @@ struct ChangeList: Sendable {
         let boxes = examples.map {
             Controls.Choice(
                 value: String($0.line),
-                label: "<b>\(isolated: $0.key)</b> <span class=\"tag warn\">\(label(of: $0.kind))</span> \(cells(of: $0))")
+                label:
+                    "<b>\(isolated: $0.key)</b> <span class=\"tag warn\">\(label(of: $0.kind))</span> \(cells(of: $0))")
         }
         let group = controls.group(
             "mine", words.say("Tick a record to write your values all the same"),
@@ -86,14 +90,16 @@ struct ChangeList: Sendable {
         let newer = check.mirror?.newer ?? []
         var parts: [HTML] = []
         if plan.count(.outdated) > 0 {
-            let lead = words.say("These records were changed or deleted. Your rows are as you got them, so they are not written:")
+            let lead = words.say(
+                "These records were changed or deleted. Your rows are as you got them, so they are not written:")
             parts.append("<p>\(lead)</p>\(keys(plan.examples(.outdated).map(\.key), of: plan.count(.outdated)))")
         }
         if !newer.isEmpty {
             let lead = words.say("The file lacks these records. They are newer than it, so they are not deleted:")
             parts.append("<p>\(lead)</p>\(keys(newer.prefix(ImportPlan.keysMax).map(\.text), of: newer.count))")
         }
-        return parts.isEmpty ? "" : "\(heading(words.say("Since your download"), plan.count(.outdated) + newer.count))\(parts)"
+        return parts.isEmpty
+            ? "" : "\(heading(words.say("Since your download"), plan.count(.outdated) + newer.count))\(parts)"
     }
 
     var link: HTML {
@@ -108,7 +114,8 @@ struct ChangeList: Sendable {
 
     private func further(_ keys: [String], of count: Int) -> HTML {
         let rest = keys.dropFirst(ImportPlan.examplesMax).joined(separator: ", ")
-        let folded: HTML = "<details><summary>\(words.say("Further records"))</summary><p>\(isolated: rest)</p></details>"
+        let folded: HTML =
+            "<details><summary>\(words.say("Further records"))</summary><p>\(isolated: rest)</p></details>"
         return "\(rest.isEmpty ? "" : folded)\(onlyFirst(keys.count, of: count))"
     }
 
@@ -117,7 +124,9 @@ struct ChangeList: Sendable {
         return shown < count ? "<p>\(words.say("Only \(some) of the \(all) are shown here."))</p>\n" : ""
     }
 
-    private func heading(_ title: String, _ count: Int) -> HTML { "<h2>\(title) <small>(\(pages.number(count)))</small></h2>\n" }
+    private func heading(_ title: String, _ count: Int) -> HTML {
+        "<h2>\(title) <small>(\(pages.number(count)))</small></h2>\n"
+    }
 
     private func name(_ change: RecordChange) -> HTML {
         "\(isolated: change.key) <small>\(words.say("Row")) \(String(change.line))</small>"
@@ -178,7 +187,8 @@ struct ChangeList: Sendable {
                 surplus = surplus.dropFirst(removals.count)
             }
         }
-        response.headers.add(name: "Content-Disposition", value: #"attachment; filename="\#(check.dataset.code)-changes.csv""#)
+        response.headers.add(
+            name: "Content-Disposition", value: #"attachment; filename="\#(check.dataset.code)-changes.csv""#)
         return response
     }
 
@@ -186,7 +196,9 @@ struct ChangeList: Sendable {
         var bytes: [UInt8] = []
         for change in changes {
             let start = [change.line > 0 ? String(change.line) : nil, change.key, label(of: change.kind)]
-            let ends = change.cells.map { [title(of: $0.field), $0.old == .withheld ? shown($0.old) : $0.old.text, $0.new.text] }
+            let ends = change.cells.map {
+                [title(of: $0.field), $0.old == .withheld ? shown($0.old) : $0.old.text, $0.new.text]
+            }
             for end in ends.isEmpty ? [[nil, nil, nil]] : ends { bytes += csv.line(start + end).utf8 }
         }
         return bytes

@@ -33,10 +33,15 @@ struct CheckPage {
         var parts: [HTML] = [Controls.hidden("check", check.id)] + check.answers.map { Controls.hidden("answer", $0) }
         let effect = hasChanges ? words.say("Nothing has been changed yet.") : words.say("This would change nothing.")
         parts.append("<p class=\"effect\">\(effect)</p>")
-        parts += sent.isFile ? ofFile(faults) : RejectList(pages, check.outcome).sentences + [list.conflicts(data), list.single]
+        parts +=
+            sent.isFile
+            ? ofFile(faults) : RejectList(pages, check.outcome).sentences + [list.conflicts(data), list.single]
         // Enter in a field presses the first button, which must not be one that reads the file another way.
-        let enter: HTML = check.deletions + plan.count(.conflict, .gone) > 0 && sent.isFile ? "<button name=\"step\" value=\"commit\" hidden></button>" : ""
-        let other = sent.isFile ? pages.anotherFile : pages.way(to: "records", sent.back, sent.purpose, words.say("Cancel"))
+        let enter: HTML =
+            check.deletions + plan.count(.conflict, .gone) > 0 && sent.isFile
+            ? "<button name=\"step\" value=\"commit\" hidden></button>" : ""
+        let other =
+            sent.isFile ? pages.anotherFile : pages.way(to: "records", sent.back, sent.purpose, words.say("Cancel"))
         return pages.page(
             words.say("Check before you confirm"), status: fault == nil ? .ok : .unprocessableEntity, faults: faults,
             isForm: true, "\(enter)\(parts)<div class=\"buttons\">\(button)\(other)</div>")
@@ -45,7 +50,9 @@ struct CheckPage {
     private var button: HTML {
         guard check.outcome.progress.read > rejected else { return "" }
         guard hasChanges else { return Controls.button(words.say("Finish"), step: "commit") }
-        if plan.count(.removed) > 0 { return Controls.button(words.say("Delete the record"), step: "commit", style: "danger") }
+        if plan.count(.removed) > 0 {
+            return Controls.button(words.say("Delete the record"), step: "commit", style: "danger")
+        }
         guard check.deletions == 0 else {
             return Controls.button(words.say("Write and delete the records"), step: "commit", style: "danger")
         }
@@ -88,7 +95,9 @@ struct CheckPage {
         case .otherDataset(let name)?:
             return words.say("This workbook was downloaded from another list, “\(name)”. Is it the right file?")
         case .otherRights?:
-            return words.say("This workbook was downloaded with other rights than you have now, so you decide on each row that differs.")
+            return words.say(
+                "This workbook was downloaded with other rights than you have now, so you decide on each row that differs."
+            )
         case .unversioned(let time)?:
             let then = words.time(time)
             let last = check.dataset.summary?.figures?.changedAt

@@ -85,8 +85,11 @@ struct RecordForm {
         for field in fields where key.isEmpty || data[Self.input(field)] != data[Self.original(field)] {
             let typed = TypedValue.value(data[Self.input(field)], of: field, in: words.language)
             let value = codes.withCodes([(field.id, typed ?? .null)])[0].1
-            var cause = (field.broken(by: value, at: .newest)?.text ?? codes.fault(of: value, in: field.id)).map(words.relayed)
-            if key.isEmpty, value == .null, dataset.keyParts.contains(field) { cause = words.relayed(SchemaRule.required.text) }
+            var cause = (field.broken(by: value, at: .newest)?.text ?? codes.fault(of: value, in: field.id)).map(
+                words.relayed)
+            if key.isEmpty, value == .null, dataset.keyParts.contains(field) {
+                cause = words.relayed(SchemaRule.required.text)
+            }
             if typed == nil { cause = words.say("This value cannot be read") }
             if let cause { faults.append(Fault(input: Self.input(field), text: "\(field.label): \(cause)")) }
             row.values.append((field.id, value))
@@ -133,7 +136,8 @@ struct RecordForm {
 
     private func hint(for field: FieldDefinition) -> String {
         guard field.codeList == nil else { return words.say("A code, or its name") }
-        let day = Readable.date(CalendarDate(year: 2027, month: 12, day: 31) ?? CalendarDate(day: 0), in: words.language)
+        let day = Readable.date(
+            CalendarDate(year: 2027, month: 12, day: 31) ?? CalendarDate(day: 0), in: words.language)
         let example: String
         switch field.kind {
         case .string, .bytes: return ""

@@ -37,7 +37,9 @@ struct RejectList {
 
     /// For the one row of a form.
     var sentences: [HTML] {
-        rejects.map { Markup.warning([column($0), words.relayed($0.message)].filter { !$0.isEmpty }.joined(separator: ": ")) }
+        rejects.map {
+            Markup.warning([column($0), words.relayed($0.message)].filter { !$0.isEmpty }.joined(separator: ": "))
+        }
     }
 
     func workbook() throws(Problem) -> WebResponse {

@@ -49,18 +49,21 @@ struct ResultPage {
         guard result.isFile else {
             return result.outcome.removed > 0 ? words.say("The record is deleted") : words.say("The record is written")
         }
-        return progress.rejected > 0 ? words.say("The records are updated in part") : words.say("The records are updated")
+        return progress.rejected > 0
+            ? words.say("The records are updated in part") : words.say("The records are updated")
     }
 
     private var warnings: [String] {
         var all: [String] = []
         if result.refused > 0 {
             let count = pages.number(result.refused)
-            all.append(words.say("Rows that passed the check, and were rejected afterwards: \(count). They are listed first."))
+            all.append(
+                words.say("Rows that passed the check, and were rejected afterwards: \(count). They are listed first."))
         }
         guard result.problem == nil else { return all }
         if progress.rejected > 0 {
-            all.append(words.say("The rejected rows have changed nothing. Correct them in your file, and send it again."))
+            all.append(
+                words.say("The rejected rows have changed nothing. Correct them in your file, and send it again."))
             if result.removesOthers { all.append(words.noDeletions) }
         } else if !result.outcome.spared.isEmpty {
             let keys = result.outcome.spared.prefix(ImportPlan.keysMax).joined(separator: ", ")

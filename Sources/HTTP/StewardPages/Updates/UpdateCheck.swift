@@ -57,6 +57,7 @@ struct UpdateCheck: Sendable {
         options.isPlan = true
         options.takesNames = true
         options.isFromSpreadsheet = true
+        options.hasOnlyEdits = !sent.isFile
         let rows: any RecordSource
         var file: OpenedFile?
         switch sent.content {
@@ -79,7 +80,8 @@ struct UpdateCheck: Sendable {
         }
         if case .file(let refusal)? = outcome.failure { throw .file(refusal) }
         if case .client(let error)? = outcome.failure { throw .problem(caller.problem(error)) }
-        guard sent.removesOthers, outcome.progress.read > 0, outcome.progress.rejected == 0, let file, let keys = file.keys
+        guard sent.removesOthers, outcome.progress.read > 0, outcome.progress.rejected == 0, let file,
+            let keys = file.keys
         else { return }
         do throws(Problem) { mirror = try await upload.surplus(beside: keys, of: file) } catch { throw .problem(error) }
     }

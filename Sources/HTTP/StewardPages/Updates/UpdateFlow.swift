@@ -65,10 +65,14 @@ struct UpdateFlow {
     }
 
     private var outdated: Fault {
-        Fault(input: nil, text: visit.say("This page was out of date, and nothing was written. Check it again before you confirm"))
+        Fault(
+            input: nil,
+            text: visit.say("This page was out of date, and nothing was written. Check it again before you confirm"))
     }
 
-    private func submit(_ sent: Submission) -> WebResponse { visit.redirect(pages.path(of: waiting.add(sent, for: owner))) }
+    private func submit(_ sent: Submission) -> WebResponse {
+        visit.redirect(pages.path(of: waiting.add(sent, for: owner)))
+    }
 
     private func phase() async -> WaitingFiles.Phase? {
         for _ in 0..<Self.pollsMax {
@@ -86,7 +90,8 @@ struct UpdateFlow {
             guard content.size > 0 else {
                 return pages.form(visit.say("Choose a file that is not empty"), .unprocessableEntity)
             }
-            return submit(Submission(content: .file(content), removesOthers: inputs["others"] == "delete" && pages.mayMirror))
+            return submit(
+                Submission(content: .file(content), removesOthers: inputs["others"] == "delete" && pages.mayMirror))
         } catch { return pages.form(refusing: error) }
     }
 
@@ -122,7 +127,9 @@ struct UpdateFlow {
         }
     }
 
-    private func page(for obstacle: UpdateCheck.Obstacle, _ sent: Submission, _ answers: [String]) throws(Problem) -> WebResponse {
+    private func page(for obstacle: UpdateCheck.Obstacle, _ sent: Submission, _ answers: [String]) throws(Problem)
+        -> WebResponse
+    {
         switch obstacle {
         case .problem(let problem):
             guard problem.number == WireError.limitReached.number else { throw problem }

@@ -22,7 +22,10 @@ struct UpdateResult: Sendable {
     /// Sends the changes of the check.
     ///
     /// - Parameter chosen: the lines of the conflicts to write.
-    init(of sent: Submission, _ check: UpdateCheck, writing chosen: Set<Int>, by upload: FileUpload, in uploads: UploadResources)
+    init(
+        of sent: Submission, _ check: UpdateCheck, writing chosen: Set<Int>, by upload: FileUpload,
+        in uploads: UploadResources
+    )
         async
     {
         let plan = check.plan
@@ -35,7 +38,8 @@ struct UpdateResult: Sendable {
             outcome = try await uploads.inTurn { () async throws(Problem) -> FileUpload.Outcome in
                 var options = upload.options
                 options.omitsRows = plan.unchanged > 0
-                return await upload.run(StoredChanges(try check.changes.input(), writing: chosen), options, mirror: check.mirror)
+                return await upload.run(
+                    StoredChanges(try check.changes.input(), writing: chosen), options, mirror: check.mirror)
             }
         } catch { problem = error }
         if case .client(let error)? = outcome.failure {

@@ -13,8 +13,8 @@ protocol CatalogueObject: Equatable {
 }
 
 // An object's bytes in the store. Each begins with a format byte, 1; a dataset whose keys are not public has 2, one with
-// something about it 3, one with tagged members 4, a principal with identities 2, a steward 3, a clerk 4, and an agreement
-// with tagged members 2. Strings have a length of 2 bytes, texts of 4.
+// something about it 3, one with tagged members 4, a principal with identities 2, a steward 3, and a clerk 4.
+// Strings have a length of 2 bytes, texts of 4.
 
 extension Agency: CatalogueObject {
     static var kind: ObjectKind { .agency }
@@ -257,129 +257,6 @@ extension Dataset: CatalogueObject {
                 told: hasAbout ? .about(try AboutDataset(from: &reader)) : nil)
             if format == 4 { try dataset.readTaggedMembers(from: &reader) }
             return dataset
-        }
-    }
-}
-
-extension Agreement: CatalogueObject {
-    static var kind: ObjectKind { .agreement }
-    var number: UInt32 { id.rawValue }
-
-    func encoded() -> [UInt8] {
-        var out = ByteWriter()
-        let tagged = taggedMembers
-        out.write(UInt8(tagged.isEmpty ? 1 : 2))
-        out.write(id.rawValue)
-        out.write(dataset.rawValue)
-        switch consumer {
-        case let .principal(id):
-            out.write(UInt8(1))
-            out.write(id.rawValue)
-        case let .agency(id):
-            out.write(UInt8(2))
-            out.write(id.rawValue)
-        }
-        out.write(actions.rawValue)
-        out.write(UInt16(fields.fields.count))
-        for field in fields.fields { out.write(field.rawValue) }
-        out.write32(condition?.encoded() ?? [])
-        out.write16(code)
-        out.write16(purpose)
-        out.write(from?.milliseconds ?? .min)
-        out.write(until?.milliseconds ?? .max)
-        out.write16(state.rawValue)
-        if !tagged.isEmpty { out.write(tagged: tagged) }
-        return out.bytes
-    }
-
-    /// The tagged members in which format 2 ends.
-    private enum Tag: UInt8 { case starBound = 1, recordsADay, reference, proposed, decided, suspended, pauses, ownersDecision, pastReferences, answered, ownersWord, extended, shortening }
-
-    private var taggedMembers: [(tag: Tag, value: [UInt8])] {
-        var members: [(tag: Tag, value: [UInt8])] = []
-        if let starBound { members.append((.starBound, starBound.bigEndianBytes)) }
-        if let recordsADay { members.append((.recordsADay, recordsADay.bigEndianBytes)) }
-        if let reference { members.append((.reference, Array(reference.utf8))) }
-        if let proposed { members.append((.proposed, proposed.encoded())) }
-        if let decided { members.append((.decided, decided.encoded())) }
-        if let suspended { members.append((.suspended, suspended.encoded())) }
-        if pauses != Pauses() { members.append((.pauses, pauses.encoded())) }
-        if isOwnersDecision { members.append((.ownersDecision, [])) }
-        if !pastReferences.isEmpty {
-            var out = ByteWriter()
-            for reference in pastReferences { out.write16(reference) }
-            members.append((.pastReferences, out.bytes))
-        }
-        if let answered { members.append((.answered, answered.encoded())) }
-        if let ownersWord { members.append((.ownersWord, [ownersWord.rawValue])) }
-        if let extended { members.append((.extended, extended.encoded())) }
-        if let notedShortening { members.append((.shortening, [notedShortening.rawValue])) }
-        return members
-    }
-
-    private mutating func readTaggedMembers(from reader: inout ByteReader) throws(DecodingError) {
-        for (tag, value) in try reader.readTagged(Tag.self) {
-            switch tag {
-            case .starBound:
-                guard let bound = UInt16(bigEndianBytes: value) else { throw .invalid(at: reader.position, "a field's number has 2 bytes") }
-                starBound = bound
-            case .recordsADay:
-                guard let limit = UInt32(bigEndianBytes: value), limit > 0 else { throw .invalid(at: reader.position, "a limit has 4 bytes and is not 0") }
-                recordsADay = limit
-            case .reference: reference = try reader.text(of: value)
-            case .proposed: proposed = try Stamp(decoding: value)
-            case .decided: decided = try Stamp(decoding: value)
-            case .suspended: suspended = try Stamp(decoding: value)
-            case .pauses: pauses = try Pauses(decoding: value)
-            case .answered: answered = try Stamp(decoding: value)
-            case .ownersWord:
-                guard value.count == 1, let word = OwnersWord(rawValue: value[0]) else { throw .invalid(at: reader.position, "unknown word of the owner") }
-                ownersWord = word
-            case .extended: extended = try Stamp(decoding: value)
-            case .shortening:
-                guard value.count == 1, let noted = Shortening(rawValue: value[0]) else { throw .invalid(at: reader.position, "unknown name") }
-                notedShortening = noted
-            case .ownersDecision:
-                guard value.isEmpty else { throw .invalid(at: reader.position, "the owner's decision has no value") }
-                isOwnersDecision = true
-            case .pastReferences:
-                pastReferences = try value.reading { reader throws(DecodingError) in
-                    var all: [String] = []
-                    repeat { all.append(try reader.readString16()) } while !reader.isAtEnd
-                    return all
-                }
-            }
-        }
-    }
-
-    init(decoding bytes: [UInt8]) throws(DecodingError) {
-        self = try bytes.reading { reader throws(DecodingError) in
-            let format = try reader.readUInt8()
-            guard format == 1 || format == 2 else { throw .invalid(at: 0, "unknown format of an object") }
-            let id = AgreementID(try reader.readUInt32())
-            let dataset = DatasetID(try reader.readUInt32())
-            let tag = try reader.readUInt8()
-            let number = try reader.readUInt32()
-            guard tag == 1 || tag == 2 else { throw .invalid(at: 9, "unknown kind of consumer") }
-            let actions = Actions(rawValue: try reader.readUInt8())
-            var fields = FieldMask()
-            for _ in 0..<(try reader.readCount16(minimumSize: 2)) {
-                let field = try reader.readUInt16()
-                guard field <= Limits.fieldID else { throw .invalid(at: reader.position - 2, "impossible field number") }
-                fields.insert(FieldID(field))
-            }
-            let condition = try reader.copiedBytes32()
-            let code = try reader.readString16()
-            let purpose = try reader.readString16()
-            let from = try reader.readInt64()
-            let until = try reader.readInt64()
-            var agreement = Agreement(
-                id: id, code: code, dataset: dataset, consumer: tag == 1 ? .principal(PrincipalID(number)) : .agency(AgencyID(number)),
-                actions: actions, fields: fields, condition: condition.isEmpty ? nil : try Condition(decoding: condition),
-                purpose: purpose, from: from == .min ? nil : LogTime(milliseconds: from),
-                until: until == .max ? nil : LogTime(milliseconds: until), state: try reader.readName())
-            if format == 2 { try agreement.readTaggedMembers(from: &reader) }
-            return agreement
         }
     }
 }

@@ -56,6 +56,7 @@ final class Connection: Sendable {
     /// What it was made with.
     let tls: NIOSSLContext
     let liveness: Liveness
+    let opened: MonotonicTime = .now()
     private let mailbox: Mailbox
     private let handler: NIOLoopBound<ConnectionHandler>
     private let nextID = Atomic<UInt64>(1)
@@ -88,6 +89,9 @@ final class Connection: Sendable {
             .resolver(resolver)
             .connectTimeout(.milliseconds(Int64(clamping: dialling.settings.connectTimeout.milliseconds)))
             .channelOption(ChannelOptions.tcpOption(.tcp_nodelay), value: 1)
+            // A firewall forgets an idle connection, and tells neither end.
+            .channelOption(ChannelOptions.socketOption(.so_keepalive), value: 1)
+            .channelOption(ChannelOptions.tcpOption(.init(rawValue: TCP_KEEPIDLE)), value: 60)
         let prepare: @Sendable (any Channel) -> EventLoopFuture<Candidate> = { channel in
             channel.eventLoop.makeCompletedFuture {
                 let (context, trust) = tls.begin()

@@ -20,6 +20,8 @@ final class Connector: Sendable {
         var choice: NodeChoice
         /// The newest connection, until its successor is dialled.
         var last: Connection?
+        /// The name of the newest connection's node.
+        var node: String = ""
         /// Whether other nodes are being tried because the one in use is silent.
         var isSearching = false
         var nextWaiter: UInt64 = 0
@@ -31,6 +33,8 @@ final class Connector: Sendable {
     let identity: ClientIdentity
     /// See `KhoClient.onFirstLowSpace`.
     let lowSpaceAction: Mutex<(@Sendable () -> Void)?> = Mutex(nil)
+    /// See `KhoClient.onChangeOfNode`.
+    let changeAction: Mutex<(@Sendable (String) -> Void)?> = Mutex(nil)
     private let state: Mutex<State>
 
     init(dialling: Dialling, identity: ClientIdentity) {
@@ -57,33 +61,40 @@ final class Connector: Sendable {
         {
             return ready
         }
-        let result = await withCheckedContinuation { (continuation: CheckedContinuation<Result<Connection, KhoError>, Never>) in
-            enum Step { case done(Result<Connection, KhoError>), dial(UInt64), wait(UInt64) }
+        let waiter = state.withLock { exchange(&$0.nextWaiter, with: $0.nextWaiter + 1) }
+        return try await withTaskCancellationHandler {
+            await wait(as: waiter, by: deadline)
+        } onCancel: {
+            fail(waiter, with: .cancelled)
+        }.get()
+    }
+
+    private func wait(as waiter: UInt64, by deadline: MonotonicTime) async -> Result<Connection, KhoError> {
+        await withCheckedContinuation { (continuation: CheckedContinuation<Result<Connection, KhoError>, Never>) in
+            enum Step { case done(Result<Connection, KhoError>), dial, wait }
             let step = state.withLock { state -> Step in
                 if case let .ready(connection) = state.phase, !connection.isUsable { state.phase = .idle }
-                let waiter = state.nextWaiter
-                state.nextWaiter += 1
+                if Task.isCancelled { return .done(.failure(.cancelled)) }
                 switch state.phase {
                 case let .ready(connection): return .done(.success(connection))
                 case .closed: return .done(.failure(.closed))
                 case var .connecting(waiters):
                     waiters[waiter] = continuation
                     state.phase = .connecting(waiters)
-                    return .wait(waiter)
+                    return .wait
                 case .idle:
                     state.phase = .connecting([waiter: continuation])
-                    return .dial(waiter)
+                    return .dial
                 }
             }
             switch step {
             case let .done(result): continuation.resume(returning: result)
-            case let .wait(waiter): expire(waiter, at: deadline)
-            case let .dial(waiter):
+            case .wait: expire(waiter, at: deadline)
+            case .dial:
                 expire(waiter, at: deadline)
                 Task { await self.tryEveryEndpoint(by: deadline) }
             }
         }
-        return try result.get()
     }
 
     /// The connection is lost, or its node cannot do what was asked: the next request goes to the next endpoint. What is under way on it is
@@ -113,7 +124,7 @@ final class Connector: Sendable {
     }
 
     /// Administrators ask a particular node.
-    private var mayMove: Bool { dialling.port == .client && hasAlternatives }
+    private var mayMove: Bool { dialling.port == .client && state.withLock { $0.choice.endpoints.count > 1 } }
 
     private var current: Connection? {
         guard case let .ready(connection) = state.withLock({ $0.phase }), connection.isUsable else { return nil }
@@ -142,13 +153,29 @@ final class Connector: Sendable {
     }
 
     private func replace(_ old: Connection, by new: Connection) -> Bool {
-        state.withLock { state in
+        let isReplaced = state.withLock { state in
             guard case let .ready(current) = state.phase, current === old else { return false }
             state.phase = .ready(new)
             state.last = new
             return true
         }
+        if isReplaced { adopt(new) }
+        return isReplaced
     }
+
+    /// Takes note of what the connection in use has said.
+    private func adopt(_ connection: Connection) {
+        let welcome = connection.welcome
+        let before = state.withLock { state in
+            if dialling.settings.learnsNodes { state.choice.learn(welcome.queryNodes.compactMap { Endpoint($0) }) }
+            return exchange(&state.node, with: welcome.node)
+        }
+        guard !before.isEmpty, before != welcome.node else { return }
+        changeAction.withLock { $0 }?("changed from node \(before) to \(welcome.node) at \(connection.endpoint)")
+    }
+
+    /// The name of the node that is in use, or was last; empty before the first connection.
+    var node: String { state.withLock { $0.node } }
 
     private func dial(_ endpoint: Endpoint, within limit: Duration? = nil) async throws(DialError) -> Connection {
         var dialling = dialling
@@ -159,8 +186,9 @@ final class Connector: Sendable {
                 guard let self, let old = current else { return }
                 Task { await self.move(from: old, ifSilent: true) }
             })
+        let liveness = mayMove || dialling.settings.learnsNodes ? watched : Liveness()
         do throws(DialError) {
-            return try await Connection.dial(endpoint, dialling, identity.context, liveness: mayMove ? watched : Liveness())
+            return try await Connection.dial(endpoint, dialling, identity.context, liveness: liveness)
         } catch {
             state.withLock { $0.choice.failed(endpoint, at: .now()) }
             throw error
@@ -172,8 +200,10 @@ final class Connector: Sendable {
         state.withLock { if case let .ready(connection) = $0.phase { !connection.isUsable } else { true } }
     }
 
-    /// There is another endpoint to try.
-    var hasAlternatives: Bool { dialling.endpoints.count > 1 }
+    /// Whether another endpoint is worth a try.
+    func mayLeave(_ connection: Connection) -> Bool {
+        state.withLock { $0.choice.mayLeave(connection.endpoint, opened: connection.opened, at: .now()) }
+    }
 
     func close() {
         let phase = state.withLock { state -> Phase in
@@ -192,16 +222,21 @@ final class Connector: Sendable {
     private func expire(_ waiter: UInt64, at deadline: MonotonicTime) {
         let left = deadline.nanoseconds(since: .now())
         MultiThreadedEventLoopGroup.singleton.any().scheduleTask(in: .nanoseconds(Int64(clamping: left))) { [self] in
-            let late = state.withLock { state -> CheckedContinuation<Result<Connection, KhoError>, Never>? in
-                guard case var .connecting(waiters) = state.phase, let late = waiters.removeValue(forKey: waiter) else { return nil }
-                state.phase = .connecting(waiters)
-                return late
-            }
-            late?.resume(returning: .failure(.timedOut))
+            fail(waiter, with: .timedOut)
         }
     }
 
+    private func fail(_ waiter: UInt64, with error: KhoError) {
+        let found = state.withLock { state -> CheckedContinuation<Result<Connection, KhoError>, Never>? in
+            guard case var .connecting(waiters) = state.phase else { return nil }
+            defer { state.phase = .connecting(waiters) }
+            return waiters.removeValue(forKey: waiter)
+        }
+        found?.resume(returning: .failure(error))
+    }
+
     private func tryEveryEndpoint(by deadline: MonotonicTime) async {
+        let mayMove = mayMove
         var attempts = state.withLock { state -> [(endpoint: Endpoint, cluster: ClusterID?)] in
             let now = MonotonicTime.now()
             let last = state.last.take()
@@ -228,8 +263,9 @@ final class Connector: Sendable {
                     connection.close()
                     continue
                 }
+                adopt(connection)
                 publish(.success(connection))
-                if mayMove, connection.welcome.isImpaired { await move(from: connection) }
+                if self.mayMove, connection.welcome.isImpaired { await move(from: connection) }
                 return
             } catch {
                 attempts.removeAll { $0.endpoint == endpoint }

@@ -6,18 +6,33 @@ struct NodeChoice {
     private static let memoryMilliseconds: UInt64 = 60_000
     private static let firstOverdueMilliseconds: UInt64 = 250
     private static let returnMilliseconds: UInt64 = 300_000
+    private static let stayMilliseconds: UInt64 = 500
 
-    private let endpoints: [Endpoint]
+    private let given: [Endpoint]
+    /// Those that were given, then those that a node has named.
+    private(set) var endpoints: [Endpoint]
     /// The latest last.
     private var failures: [(endpoint: Endpoint, until: MonotonicTime)] = []
     private var moves: (count: Int, until: MonotonicTime) = (0, MonotonicTime(nanoseconds: 0))
     private var returnAt: MonotonicTime = MonotonicTime(nanoseconds: 0)
 
-    init(_ endpoints: [Endpoint]) { self.endpoints = endpoints }
+    init(_ endpoints: [Endpoint]) {
+        given = endpoints
+        self.endpoints = endpoints
+    }
+
+    mutating func learn(_ named: [Endpoint]) { endpoints = given + named.filter { !given.contains($0) } }
+
+    /// Whether to leave a node that cannot answer. If all others have failed too, as without a quorum, a new connection
+    /// is kept for a while: otherwise each waiting call would cost a handshake.
+    func mayLeave(_ current: Endpoint, opened: MonotonicTime, at now: MonotonicTime) -> Bool {
+        let hasStayed = now >= opened.adding(milliseconds: Self.stayMilliseconds)
+        return endpoints.contains { $0 != current && (hasStayed || !hasFailed($0, at: now)) }
+    }
 
     /// The given order, but with those last that have failed lately.
     func order(at now: MonotonicTime) -> [Endpoint] {
-        let failed = failures.filter { now < $0.until }.map(\.endpoint)
+        let failed = failures.filter { now < $0.until && endpoints.contains($0.endpoint) }.map(\.endpoint)
         return endpoints.filter { !failed.contains($0) } + failed
     }
 
@@ -44,6 +59,6 @@ struct NodeChoice {
     mutating func takePreferred(to current: Endpoint, at now: MonotonicTime) -> [Endpoint] {
         guard now >= returnAt else { return [] }
         returnAt = now.adding(milliseconds: Self.returnMilliseconds)
-        return Array(endpoints.prefix { $0 != current })
+        return Array(given.prefix { $0 != current })
     }
 }

@@ -120,7 +120,7 @@ final class Requester: Sendable {
             if error.errorClass == .throttled, !attempt.retriesThrottled { throw attempt.verdict(.node(error)) }
             if error.code == .lowSpace { connector.lowSpaceAction.withLock { $0.take() }?() }
             // Another node may be better off; a throttling one is left in peace, and kept, as is one that says what any other would.
-            if error.errorClass != .throttled, error.code != .lowSpace, connector.hasAlternatives { connector.leave(connection) }
+            if error.errorClass != .throttled, error.code != .lowSpace, connector.mayLeave(connection) { connector.leave(connection) }
         case .elsewhere: connector.leave(connection)
         case .sameSequence: try uncertain(true, &attempt)
         }

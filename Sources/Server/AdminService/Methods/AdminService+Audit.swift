@@ -34,6 +34,15 @@ extension AdminService {
         return page
     }
 
+    /// A page of this node's slow and refused requests. Works without a quorum.
+    func requests(_ request: RequestLogRequest, _ caller: AdminCaller) async throws(Failure) -> RequestLogPage {
+        let stack = try stack()
+        if request.from == nil { await barrierIfPossible(stack) }
+        try authorise(caller, stack)
+        guard let log = stack.requestLog else { return RequestLogPage() }
+        do throws(FileError) { return try await log.page(request) } catch { throw Failure(.refused, "\(error)") }
+    }
+
     /// Records that a certificate which may not administer was refused.
     func refused(_ caller: CertificateName, remote: String) {
         runtime.audit.write(

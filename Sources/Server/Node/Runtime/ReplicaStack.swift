@@ -27,6 +27,7 @@ final class ReplicaStack: AdministeredStack {
     let peers: PeerNetwork
     let query: QueryServer?
     let queryAudit: QueryAudit?
+    let requestLog: RequestLog?
     /// The administration port's.
     let stewards: StewardService
     let disclosures: DisclosureLog
@@ -165,14 +166,17 @@ final class ReplicaStack: AdministeredStack {
             settings.busyPollMicroseconds = bounds.busyPollMicroseconds
             if bounds.readsPages { settings.diskReads = { StepPacer.readsOfThread() } }
             settings.memberTerms = { [terms] in await terms.answers(of: $0) }
+            let requests = RequestLog(path: configuration.data + "/requests.jsonl")
+            settings.slowMilliseconds = bounds.slowRequestMilliseconds
+            settings.noteRequest = { requests.add($0, namedBy: store) }
             let lines = QueryAudit(audit, loop: loops.peers.next())
             query = QueryServer(
                 settings: settings, group: loops.clients, replica: replica, store: store, disclosures: disclosures, audit: { lines.take($0) },
                 auditDurably: { await lines.takeDurably($0) })
             query?.watchImpairment(on: loops.peers.next())
-            queryAudit = lines
+            (queryAudit, requestLog) = (lines, requests)
         } else {
-            (query, queryAudit) = (nil, nil)
+            (query, queryAudit, requestLog) = (nil, nil, nil)
         }
         self.logger = logger
         stewards = StewardService(store: store, replica: replica)
@@ -251,6 +255,7 @@ final class ReplicaStack: AdministeredStack {
         await stopDisclosures()
         gaps.stop()
         if disclosures.hasWrittenLastCounts { await Blocking.run { [gaps] in gaps.noteProperStop() } }
+        await Blocking.run { [requestLog] in if let requestLog { requestLog.flush() } }
         await rewrites.stop()
         await jumps.stop()
         rescan.cancel()

@@ -51,6 +51,8 @@ package struct NodeConfiguration: Equatable, Sendable {
         package var connections = Limits.connections
         /// Microseconds that an event loop of a query node goes on looking at its sockets after it has answered, before it sleeps; 0 for never.
         package var busyPollMicroseconds = Limits.busyPollMicroseconds
+        /// From so many milliseconds on a request gets a line in the request log.
+        package var slowRequestMilliseconds: Int = 100
         /// Event loops for clients and administrators.
         package var clientLoops = Processors.usable
     }
@@ -101,6 +103,7 @@ extension NodeConfiguration {
         "advertise.client", "tls.certificate", "tls.key", "tls.ca", "backup.key", "log.level", "storage.map_size", "storage.segment_size",
         "storage.log_retention", "storage.low_space", "storage.checkpoint_bytes", "storage.checkpoint_milliseconds", "storage.snapshot_rate", "storage.page_reader", "limits.connections",
         "storage.encryption", "storage.rewrite_days", "loops.clients", "loops.busy_poll_microseconds",
+        "loops.slow_milliseconds",
         "consensus.tick_milliseconds", "consensus.election_ticks", "consensus.heartbeat_ticks",
         "disclosures.folder", "disclosures.keep_days",
     ] + ArchiveSettings.keys
@@ -127,7 +130,10 @@ extension NodeConfiguration {
         let admin = try reader.address("listen.admin", port: 7402) ?? "127.0.0.1:7402"
         var client = try reader.address("listen.client", port: 7400)
         if role == .storage {
-            for key in ["listen.client", "advertise.client", "limits.connections", "loops.clients", "loops.busy_poll_microseconds"] {
+            for key in [
+                "listen.client", "advertise.client", "limits.connections", "loops.clients",
+                "loops.busy_poll_microseconds", "loops.slow_milliseconds",
+            ] {
                 if let entry = file[key] { throw reader.error(entry, "a storage node serves no clients; only role \"query\" has \(key)") }
             }
         } else {
@@ -159,6 +165,8 @@ extension NodeConfiguration {
         bounds.readsPages = try reader.boolean("storage.page_reader") ?? bounds.readsPages
         bounds.connections = try reader.integer("limits.connections", in: 1...Limits.connections) ?? bounds.connections
         bounds.clientLoops = try reader.integer("loops.clients", in: 1...Self.clientLoopsMax) ?? bounds.clientLoops
+        bounds.slowRequestMilliseconds =
+            try reader.integer("loops.slow_milliseconds", in: 0...60_000) ?? bounds.slowRequestMilliseconds
         bounds.busyPollMicroseconds =
             try reader.integer("loops.busy_poll_microseconds", in: 0...Limits.busyPollMicrosecondsMax) ?? bounds.busyPollMicroseconds
         tickMilliseconds = try reader.integer("consensus.tick_milliseconds", in: 1...1_000) ?? tickMilliseconds

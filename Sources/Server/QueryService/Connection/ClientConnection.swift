@@ -27,6 +27,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     @exclusivity(unchecked) private(set) var scans: [UInt32: ScanState] = [:]
     @exclusivity(unchecked) private(set) var isOpen: Bool = true
     @exclusivity(unchecked) var lanes: LoopWorker.Lanes = LoopWorker.Lanes()
+    @exclusivity(unchecked) var tracer: RequestTracer
     /// An index answered the last ordinary scan at once, so the next one begins with a brief step.
     var expectsLookups: Bool = false
     /// Requests that the worker does not have yet.
@@ -42,6 +43,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
         (self.worker, self.socket, loop, reader) = (worker, socket, worker.loop, RequestReader(worker: worker))
         let address: String = remote.map { "\($0.ipAddress ?? "?"):\($0.port ?? 0)" } ?? "?"
         identity = ClientIdentity(remote: address, trust: trust, loop: loop)
+        tracer = RequestTracer(loop, identity)
         let settings: QuerySettings = loop.settings
         memory = MemoryAccount(occupancy: loop.occupancy, requestBytesMax: settings.requestBytesMax)
         outgoingBytesMax = settings.outgoingBytesMax
@@ -55,10 +57,12 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     func closed() {
         guard isOpen else { return }
         (isOpen, scans) = (false, [:])
+        while let request = queue.next() { WorkItem(connection: self, request: request).abandon() }
         queue.removeAll()
         reader.close()
         outbox.close()
         memory.close()
+        tracer.close()
         identity.close()
         state.closed()
         worker.remove(self)
@@ -105,17 +109,20 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
 
     /// Returns the frame's opcode if its body is to be decoded. Otherwise the frame is ignored or refused.
     @inline(__always)
-    func accept(_ header: FrameHeader) -> Opcode? {
+    func accept(_ header: FrameHeader, _ body: ByteReader) -> Opcode? {
         switch state.receive(header) {
         case .ignore: break
         case let .refuse(error):
             if let operation = header.opcode.flatMap(RequestMetrics.Operation.init) {
                 loop.requestMetrics.refused(operation, error.code)
+                tracer.reject(operation, body, with: error)
             }
             loop.gate.append(error, on: header.stream, to: outbox)
         case let .fatal(error): misbehaved(error)
         case let .accept(opcode):
-            if memory.admit(header, opcode) { return opcode }
+            let isAdmitted = memory.admit(header, opcode)
+            if opcode != .get || !isAdmitted { tracer.begin(opcode, on: header.stream, body: body) }
+            if isAdmitted { return opcode }
             fail(header.stream, WireError(.throttled, retryAfterMilliseconds: 50))
         }
         return nil
@@ -160,6 +167,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     func submit(_ request: Request) {
         if !request.isLong, queue.isWithoutShort, !isFull { return worker.submit(request, from: self) }
         request.principal = request.principal ?? identity.boundPrincipal(of: request.caller) ?? PrincipalID(0)
+        if isFull { WorkItem(connection: self, request: request).awaitRoom(isForClient: !socket.isWritable) }
         queue.add(request)
         giveToWorker()
     }
@@ -173,7 +181,10 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     func done(_ request: Request) { queue.done(request) }
 
     /// The worker found the connection full.
-    func putBack(_ request: Request) { if isOpen { queue.putBack(request) } }
+    func putBack(_ request: Request) {
+        WorkItem(connection: self, request: request).awaitRoom(isForClient: !socket.isWritable)
+        if isOpen { queue.putBack(request) }
+    }
 
     func beginScan(_ message: Scan, on stream: UInt32, isDownload: Bool) {
         guard let caller = caller(message.preamble.handle, on: stream) else { return }
@@ -190,7 +201,11 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     /// Asks for the scan's next batch if there is credit.
     func continueScan(_ stream: UInt32, granting batches: UInt16 = 0) {
         guard let scan = scans[stream] else { return }
-        if let step = scan.nextStep(granting: batches, on: stream) { return submit(step) }
+        if !scan.isStepping { tracer.awaitCredit(stream, heldUntil: exchange(&outbox.newTicket, with: 0)) }
+        if let step = scan.nextStep(granting: batches, on: stream) {
+            tracer.enter(.queue, on: stream)
+            return submit(step)
+        }
         if !scan.isStepping, state.phase == .draining { fail(stream, WireError(state.drainReason)) }
     }
 
@@ -210,20 +225,26 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     func answered(_ stream: UInt32) {
         if !scans.isEmpty { scans[stream] = nil }
         if !cancelled.isEmpty { cancelled.remove(stream) }
-        identity.removeContext(on: stream)
         let request: RequestBytes.Charge = memory.remove(stream)
-        if !request.isGet { ended(request, on: stream) }
+        if !request.isGet || tracer.notesGet || outbox.newTicket != 0 {
+            ended(request, on: stream)
+        } else {
+            identity.removeContext(on: stream)
+        }
         state.answered(stream)
         if state.isDrained { finish() }
     }
 
     @inline(never)
     private func ended(_ request: RequestBytes.Charge, on stream: UInt32) {
+        let ticket = exchange(&outbox.newTicket, with: 0)
+        let nanoseconds = tracer.end(stream, context: identity.removeContext(on: stream), heldUntil: ticket)
+        guard !request.isGet else { return }
         let operation = request.operation
         if request.isLargeWrite { worker.largeWrites.end(stream, of: self) }
         if operation == .watch { worker.watches.end(stream, of: self) }
         loop.requestMetrics.answered(operation)
-        loop.requestMetrics.took(nanoseconds: memory.requests.nanoseconds(since: stream), operation)
+        loop.requestMetrics.took(nanoseconds: nanoseconds, operation)
     }
 
     func reply(_ message: ControlMessage, on stream: UInt32) {
@@ -238,6 +259,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
         guard isInFlight(stream) else { return }
         let sent: WireError = loop.gate.append(error, on: stream, to: outbox)
         loop.requestMetrics.failed(memory.requests.operation(of: stream), .init(sent.code))
+        tracer.refuse(sent.number, because: sent.english)
         answered(stream)
     }
 
@@ -249,11 +271,15 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     }
 
     func heldFramesReleased() {
+        tracer.release(through: loop.gate.durableTicket)
         flushOutgoing()
         if state.isDrained { finish() }
     }
 
-    func heldFramesLost() { flushOutgoingAndClose() }
+    func heldFramesLost() {
+        tracer.rejectConnection(with: .noDisclosureLog)
+        flushOutgoingAndClose()
+    }
 
     /// Writes the ready frames in one piece. More requests may then go to the worker.
     func flushOutgoing() {
@@ -279,9 +305,8 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     func violated(_ code: ErrorCode) { misbehaved(state.failed(code)) }
 
     private func misbehaved(_ error: WireError) {
-        loop.audit(
-            .misbehaved(
-                certificate: identity.certificate?.description ?? "?", code: error.number, remote: identity.remote))
+        let certificate = identity.certificate?.description ?? "?"
+        loop.audit(.misbehaved(certificate: certificate, code: error.number, remote: identity.remote))
         fatal(error)
     }
 
@@ -301,6 +326,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     private func fatal(_ error: WireError) {
         guard isOpen else { return }
         state.closed()
+        tracer.rejectConnection(with: error)
         loop.gate.append(error, on: 0, to: outbox)
         flushOutgoingAndClose()
     }
@@ -356,6 +382,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
         if queue.isEmpty { queue.removeAll() }
         guard state.requestsInFlight == 0 else { return }
         memory.shrink()
+        tracer.shrink()
         (scans, cancelled) = ([:], [])
     }
 

@@ -25,6 +25,8 @@ final class ClientIdentity {
     @exclusivity(unchecked) private var unconfirmed: Set<PrincipalID> = []
     /// The handles of tokens and of `anonymous`; nil before the first.
     @exclusivity(unchecked) private var presented: PresentedHandles?
+    /// The same after the connection's end. They still name the callers of its last requests.
+    private var formerHandles: PresentedHandles?
     /// The contexts of the requests in flight that have one, by stream.
     @exclusivity(unchecked) private var contexts: [UInt32: RequestContext] = [:]
 
@@ -36,6 +38,9 @@ final class ClientIdentity {
 
     /// The certificate's name; nil before the handshake.
     var certificate: CertificateName? { peer?.name }
+
+    /// Its holder, as `agency/system`.
+    var holder: String { certificate.map { "\($0.agency)/\($0.system)" } ?? "?" }
 
     /// Notes the peer of the handshake. Returns whether it is a client of this cluster.
     func accept(_ peer: TLSPeer) -> Bool {
@@ -60,8 +65,7 @@ final class ClientIdentity {
 
     /// What a revoked certificate is told, in the words of the administration port.
     var revocation: WireError {
-        let holder = certificate.map { "\($0.agency)/\($0.system)" } ?? "?"
-        return WireError(
+        WireError(
             .unauthenticated, detail: "this certificate of \(holder) was revoked; use the one that was issued later")
     }
 
@@ -87,7 +91,7 @@ final class ClientIdentity {
 
     /// Returns whom the caller's handle was given for. Only a snapshot tells whether that still holds.
     func boundPrincipal(of caller: Caller) -> PrincipalID? {
-        caller.principal ?? presented?.principal(of: caller.handle)
+        caller.principal ?? (presented ?? formerHandles)?.principal(of: caller.handle)
     }
 
     /// The most handles at a time.
@@ -163,18 +167,25 @@ final class ClientIdentity {
     }
 
     /// Frees all presented handles, when the connection has ended.
-    func close() { loop.occupancy.handlesEnded(presented.take()?.count ?? 0) }
+    func close() {
+        formerHandles = presented.take()
+        loop.occupancy.handlesEnded(formerHandles?.count ?? 0)
+    }
 
     // MARK: Contexts
 
     func setContext(_ context: RequestContext, on stream: UInt32) { contexts[stream] = context }
     func hasContext(on stream: UInt32) -> Bool { !contexts.isEmpty && contexts[stream] != nil }
-    func removeContext(on stream: UInt32) { if !contexts.isEmpty { contexts[stream] = nil } }
+    @inline(__always) @discardableResult
+    func removeContext(on stream: UInt32) -> RequestContext? {
+        contexts.isEmpty ? nil : contexts.removeValue(forKey: stream)
+    }
+
     func shrink() { if contexts.isEmpty { contexts = [:] } }
 
     /// Returns what the token of a presented handle says of every request.
     func signedContext(of handle: UInt32?) -> RequestContext {
-        handle.flatMap { presented?.context(of: $0) } ?? RequestContext()
+        handle.flatMap { (presented ?? formerHandles)?.context(of: $0) } ?? RequestContext()
     }
 
     /// Returns what the disclosure log records about the origin of a request in flight.

@@ -21,9 +21,6 @@ struct RequestBytes {
 
     /// The charges by stream, from 1 on; 0 where nothing is counted.
     private var charges: [UInt32] = []
-    /// When requests came, by stream from 1 on, in microseconds that begin anew after 71 minutes. GETs have no time of
-    /// their own.
-    private var times: [UInt32] = []
     /// Bytes of all requests.
     private(set) var sum = 0
 
@@ -38,21 +35,9 @@ struct RequestBytes {
     /// Counts a request. `stream` has none that is counted.
     mutating func add(_ bytes: Int, _ operation: RequestMetrics.Operation, isLargeWrite: Bool, on stream: UInt32) {
         let index = Int(stream) - 1
-        if index >= charges.count { Self.grow(for: index, in: &charges) }
+        if index >= charges.count { charges += repeatElement(0, count: max(64, index.nextPowerOfTwo) - charges.count) }
         charges[index] = UInt32(bytes) | UInt32(operation.rawValue) << 25 | (isLargeWrite ? Self.largeWrite : 0)
         sum += bytes
-        guard operation != .get else { return }
-        if index >= times.count { Self.grow(for: index, in: &times) }
-        times[index] = Self.microseconds(.now())
-    }
-
-    private static func grow(for index: Int, in list: inout [UInt32]) {
-        let count = max(64, index.nextPowerOfTwo)
-        list.append(contentsOf: repeatElement(0, count: count - list.count))
-    }
-
-    private static func microseconds(_ time: MonotonicTime) -> UInt32 {
-        UInt32(truncatingIfNeeded: time.nanoseconds / 1_000)
     }
 
     /// Stops counting a request that is answered.
@@ -69,12 +54,6 @@ struct RequestBytes {
     func operation(of stream: UInt32) -> RequestMetrics.Operation {
         let index = Int(stream) - 1
         return (index < charges.count ? Charge(bits: charges[index]) : Charge()).operation
-    }
-
-    /// Nanoseconds since the stream's last request came that is no GET.
-    func nanoseconds(since stream: UInt32) -> UInt64 {
-        let index = Int(stream) - 1
-        return index < times.count ? UInt64(Self.microseconds(.now()) &- times[index]) * 1_000 : 0
     }
 
     /// The number of large writes in flight.

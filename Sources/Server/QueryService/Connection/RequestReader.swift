@@ -57,7 +57,7 @@ final class RequestReader {
     }
 
     private func take(_ header: FrameHeader, _ body: consuming ByteReader, _ connection: ClientConnection) {
-        guard let opcode = connection.accept(header) else { return }
+        guard let opcode = connection.accept(header, copy body) else { return }
         // A scan decodes its context itself, and lookups are too many to decode it twice.
         if opcode != .scan, let context = RequestContext(of: opcode, in: body) {
             connection.identity.setContext(context, on: header.stream)

@@ -3,6 +3,16 @@ import Core
 import Wire
 
 extension AgreementLapse {
+    /// For the request log.
+    var reason: String {
+        switch self {
+        case .expired: "the agreement has expired"
+        case .suspended: "the agreement is suspended"
+        case .revoked: "the agreement is revoked"
+        case .ended: "the agreement has ended"
+        }
+    }
+
     /// What a principal without any right to the dataset is told: a suspension, which can be lifted, or else the state
     /// of its newest agreement. Nil if it never had a right. Costs one pass over the agreements, and reads no record.
     init?(of principal: PrincipalID, in dataset: DatasetID, _ catalogue: Catalogue, at time: LogTime) {

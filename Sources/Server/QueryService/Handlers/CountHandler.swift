@@ -198,7 +198,9 @@ struct CountHandler {
         _ count: inout EntryCount, for permit: CountPermit?, in view: borrowing ReadView
     ) throws(StoreError) -> EntryCount.Progress {
         defer { _ = exchange.loop.endStep() }
+        let before = count.search.effort.entries
         let progress = try count.step(in: view, examinedMax: exchange.loop.beginStep(resuming: nil))
+        exchange.connection.tracer.update(exchange.stream) { $0.examined += count.search.effort.entries - before }
         if progress == .complete, count.tally.records == 1, let permit, permit.isLogged {
             try count.visitFirst(in: view) { key, record in
                 permit.noteFirst(record, key: key)

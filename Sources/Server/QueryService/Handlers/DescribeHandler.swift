@@ -12,7 +12,9 @@ struct DescribeHandler {
 
     /// The datasets of which the principal sees something, as it sees them. One that it sees nothing of is as if it
     /// were not there, except that a former consumer who asks for it is told the state of its agreement.
-    func describe(_ message: Describe, _ view: borrowing ReadView) throws(ReadRefusal) {
+    ///
+    /// - Parameter begun: what earlier steps have found for an import.
+    func describe(_ message: Describe, _ begun: KeySample?, _ view: borrowing ReadView) throws(ReadRefusal) {
         guard exchange.isAuthenticated(view) else { return }
         if message.preamble.dataset != DatasetID(0) || !message.code.isEmpty {
             let asked =
@@ -27,13 +29,22 @@ struct DescribeHandler {
             }
             var found: [DatasetDescription] = []
             if let asked, var one = try description(of: asked, view) {
-                if message.isForImport { one.importTerms = try ImportTerms(of: asked, for: exchange, view) }
+                if message.isForImport, let inForce = planInForce(asked.id, view) {
+                    var sample = begun ?? KeySample()
+                    guard try sample.step(by: inForce, on: exchange.loop, view) else {
+                        return exchange.submit(.describe(message, sample), mustBeNewest: true)
+                    }
+                    one.importTerms = try ImportTerms(of: asked, by: inForce, sample, for: exchange, view)
+                }
                 found.append(one)
             }
             var answer = Description(info: exchange.info(view, found.first?.schema.version ?? 0), datasets: found)
             if let asked, found.isEmpty {
                 answer.lapse = AgreementLapse(of: exchange.principal, in: asked.id, view.catalogue, at: view.state.time)
             }
+            let dataset = asked?.id ?? message.preamble.dataset
+            exchange.connection.tracer.update(exchange.stream) { $0.dataset = dataset }
+            if found.isEmpty { exchange.noteDenial(of: dataset, answer.lapse) }
             return exchange.reply(.description(answer))
         }
         // An anonymous caller sees what is open in either state.
@@ -70,15 +81,16 @@ struct DescribeHandler {
 
     /// The rights by which the dataset is described, which a pause does not end.
     private func plan(_ dataset: DatasetID, _ view: borrowing ReadView) -> AccessPlan? {
+        planInForce(dataset, view)?.described
+    }
+
+    private func planInForce(_ dataset: DatasetID, _ view: borrowing ReadView) -> AccessPlan? {
         exchange.loop.plans.plan(
-            principal: exchange.principal, dataset: dataset, in: view.catalogue, at: view.state.time)?.described
+            principal: exchange.principal, dataset: dataset, in: view.catalogue, at: view.state.time)
     }
 
     private func description(of dataset: Dataset, _ view: borrowing ReadView) throws(ReadRefusal) -> DatasetDescription? {
-        guard
-            let inForce = exchange.loop.plans.plan(
-                principal: exchange.principal, dataset: dataset.id, in: view.catalogue, at: view.state.time)
-        else { return nil }
+        guard let inForce = planInForce(dataset.id, view) else { return nil }
         let plan = inForce.described
         guard !plan.actions.isEmpty else { return nil }
         let sharing: SharingClass =

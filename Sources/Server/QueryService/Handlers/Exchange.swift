@@ -77,8 +77,10 @@ struct Exchange {
         case let .error(error): fail(with: error)
         case let .store(error): fail(with: loop.report(error))
         case .backlog:
-            loop.gate.afterBacklog { [connection, request = postponed()] in
-                if connection.isOpen { connection.submit(request) }
+            let item = WorkItem(connection: connection, request: postponed())
+            item.enter(.sync, at: .now())
+            loop.gate.afterBacklog {
+                if item.connection.isOpen { item.connection.submit(item.request) } else { item.abandon() }
             }
         }
     }
@@ -93,7 +95,26 @@ struct Exchange {
     /// Refuses for want of a right, with an audit line. An unknown dataset gets the same answer.
     func deny(_ dataset: DatasetID, with error: WireError = WireError(.denied)) {
         loop.audit(identity.denial(of: party, by: handle, on: stream, request.operation, dataset))
+        connection.tracer.update(stream) { $0.dataset = dataset }
         connection.fail(stream, error)
+    }
+
+    /// Notes an empty description, which is about to be sent. A client turns it into `DENIED`.
+    func noteDenial(of dataset: DatasetID, _ lapse: AgreementLapse?) {
+        // The public mistypes addresses all day.
+        if principal != .anonymous {
+            loop.audit(identity.denial(of: party, by: handle, on: stream, request.operation, dataset))
+            loop.requestMetrics.failed(.describe, .denied)
+        }
+        connection.tracer.refuse(ErrorCode.denied.rawValue, because: lapse?.reason ?? ErrorCode.denied.english)
+    }
+
+    /// Adds a step's reading to the request's trace.
+    func trace(_ effort: QueryPlan.Effort) {
+        connection.tracer.update(stream) {
+            $0.examined += effort.records + effort.scanned
+            $0.index = effort.index ?? $0.index
+        }
     }
 
     /// Refuses an action that the plan lacks, which may be due to a pause alone.
@@ -214,7 +235,7 @@ struct Exchange {
             loop.requestMetrics.postponedGet()
             return Request(
                 stream: request.stream, caller: request.caller, body: .gets(batch.last()), mustBeNewest: true,
-                came: request.came)
+                stopwatch: request.stopwatch)
         }
         request.mustBeNewest = true
         return request

@@ -8,16 +8,13 @@ import Store
 import Wire
 
 extension ImportTerms {
-    /// The keys whose lengths count.
-    private static let sampleKeys: Int = 1_000
-
     /// Nil for a principal that is unknown.
-    init?(of dataset: Dataset, for exchange: Exchange, _ view: borrowing ReadView) throws(ReadRefusal) {
+    init?(
+        of dataset: Dataset, by inForce: AccessPlan, _ sample: KeySample, for exchange: Exchange,
+        _ view: borrowing ReadView
+    ) throws(ReadRefusal) {
         let catalogue = view.catalogue
-        guard let agency = catalogue.principal(exchange.principal)?.agency,
-            let inForce = exchange.loop.plans.plan(
-                principal: exchange.principal, dataset: dataset.id, in: catalogue, at: view.state.time)
-        else { return nil }
+        guard let agency = catalogue.principal(exchange.principal)?.agency else { return nil }
         self.init()
         // A write that only a pause forbids is to be sent, so that its refusal names the pause.
         let plan = inForce.withoutPauses
@@ -35,19 +32,9 @@ extension ImportTerms {
         recordsLeft = try exchange.loop.gate.recordsLeft(by: inForce, view)
         versionKey = Self.versionKey(for: inForce, of: agency, secret: catalogue.tokenKey)
         if dataset.keyParts.allSatisfy(plan.known.contains) { keyParts = dataset.keyParts }
-        guard inForce.actions.contains(.scan) else { return }
-        var keys: [[UInt8]] = []
-        // A slow disk only makes the sample smaller.
-        let most = exchange.loop.beginStep(resuming: nil)
-        defer { _ = exchange.loop.pacer?.endStep() }
-        do throws(StoreError) {
-            let end = try view.scan(from: .at([]), through: inForce, examinedMax: most) { key, _ in
-                keys.append(key.withUnsafeBytes { Array($0) })
-                return keys.count < Self.sampleKeys
-            }
-            isEmpty = keys.isEmpty && end.isComplete
-        } catch { throw .store(error) }
-        digits = KeyDigits(of: keys)
+        isEmpty = sample.keys.isEmpty && sample.isWhole
+        digits = KeyDigits(of: sample.keys)
+        comparesByScan = inForce.lookup == .scan
     }
 
     private static func versionKey(for plan: AccessPlan, of agency: AgencyID, secret: [UInt8]) -> [UInt8] {

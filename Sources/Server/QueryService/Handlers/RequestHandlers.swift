@@ -1,3 +1,4 @@
+import Core
 import Gate
 import Store
 import Wire
@@ -18,14 +19,16 @@ struct RequestHandlers {
     func handle(_ unidentified: Exchange, _ view: borrowing ReadView) {
         var exchange: Exchange = unidentified
         var isDone: Bool = true
-        defer { if isDone { exchange.connection.done(exchange.request) } }
+        exchange.connection.tracer.enter(.work, on: exchange.stream)
+        defer { if isDone { endStep(of: exchange) } }
         guard !exchange.connection.isCancelled(exchange.stream) else { return exchange.fail(.cancelled) }
         guard exchange.identify(exchange.request.caller, view) else { return }
         do throws(ReadRefusal) {
             switch exchange.request.body {
             case .gets: break
             case let .bind(message): bind.bind(message, exchange, view)
-            case let .describe(message): try DescribeHandler(exchange: exchange).describe(message, view)
+            case let .describe(message, sample):
+                try DescribeHandler(exchange: exchange).describe(message, sample, view)
             case let .multiGet(message): try GetHandler.multiGet(message, exchange, view)
             case let .count(message): try CountHandler(exchange: exchange).begin(message, view)
             case let .countStep(state): try CountHandler(exchange: exchange).step(state, view)
@@ -37,8 +40,17 @@ struct RequestHandlers {
                 try WatchHandler(exchange: exchange, registry: watches, watch: watch, isBrief: isBrief).step(view)
             case .openSession: writes.openSession(exchange, view)
             case let .write(write): writes.checkAgain(write, exchange, view)
-            case let .steward(call): isDone = !steward.start(call, exchange, view)
+            case let .steward(call):
+                if call.method.changes { exchange.connection.tracer.enter(.sync, on: exchange.stream) }
+                isDone = !steward.start(call, exchange, view)
             }
         } catch { exchange.refuse(error) }
+    }
+
+    private func endStep(of exchange: borrowing Exchange) {
+        exchange.connection.tracer.update(exchange.stream) {
+            if $0.stopwatch.phase == .work { $0.stopwatch.enter(.queue, at: .now()) }
+        }
+        exchange.connection.done(exchange.request)
     }
 }

@@ -89,6 +89,7 @@ struct WatchHandler {
     }
 
     private func wait(at position: FeedPosition, by plan: AccessPlan) throws(ReadRefusal) {
+        exchange.connection.tracer.enter(.idle, on: exchange.stream)
         let next = Request(stream: exchange.stream, caller: exchange.request.caller, body: .watch(watch, isBrief: true))
         guard
             registry.wait(watch, at: position, by: plan, next: WorkItem(connection: exchange.connection, request: next))

@@ -53,7 +53,9 @@ final class BarrierWaits: @unchecked Sendable {
 
     /// Waits once for all requests that were held, and tells the replica how long that took small ones.
     func waitForState(_ resume: @escaping Resumption) {
-        let began: MonotonicTime? = behind.contains { !$0.request.isLong } ? .now() : nil
+        let now = MonotonicTime.now()
+        for item in behind { item.enter(.barrier, at: now) }
+        let began: MonotonicTime? = behind.contains { !$0.request.isLong } ? now : nil
         let number = add(exchange(&behind, with: []), isQuestion: false)
         loop.replica.whenApplied(exchange(&neededIndex, with: LogIndex(0))) { [self] barrier in
             if let began {

@@ -8,12 +8,6 @@ import Store
 import TLSServer
 import Wire
 
-/// A request and its connection.
-struct WorkItem {
-    let connection: ClientConnection
-    let request: Request
-}
-
 /// Schedules the requests of one event loop. They wait together for a barrier or a lease, and are then handed to their
 /// handlers in turns, with one snapshot for each turn.
 ///
@@ -110,13 +104,12 @@ final class LoopWorker: @unchecked Sendable {
         }
     }
 
-    private func flush() {
+    private func flush(at now: MonotonicTime = .now()) {
         var batch: [WorkItem] = []
         swap(&batch, &arriving)
-        let now = MonotonicTime.now()
         let leaseRead = batch.isEmpty ? nil : loop.replica.beginLeaseRead()
         batch.removeAll { item in
-            if item.request.came.nanoseconds == 0 { item.request.came = now }
+            item.enter(.queue, at: now)
             if item.request.maxAgeMilliseconds != nil {
                 // Reads that may be older do not wait for the barriers of others, which without a quorum take their
                 // time.
@@ -126,6 +119,7 @@ final class LoopWorker: @unchecked Sendable {
             } else if leaseRead != nil, !item.request.wantsBarrier {
                 ready(item, .lease)
             } else {
+                item.enter(.barrier, at: now)
                 return false
             }
             return true
@@ -145,8 +139,12 @@ final class LoopWorker: @unchecked Sendable {
     }
 
     private func resume(_ items: [WorkItem], on ground: Request.Ground?) {
-        for item in items where item.connection.isOpen {
-            if let ground {
+        let now = MonotonicTime.now()
+        for item in items {
+            item.enter(.queue, at: now)
+            if !item.connection.isOpen {
+                item.abandon()
+            } else if let ground {
                 ready(item, ground)
             } else if case .bind = item.request.body {
                 // So that open datasets can be read without a quorum.
@@ -156,7 +154,7 @@ final class LoopWorker: @unchecked Sendable {
                 item.connection.flushSoon()
             }
         }
-        flush()
+        flush(at: now)
     }
 
     private func ready(_ item: WorkItem, _ ground: Request.Ground) {
@@ -196,7 +194,7 @@ final class LoopWorker: @unchecked Sendable {
     private func fail(_ item: WorkItem, _ error: WireError) {
         if case let .gets(batch) = item.request.body {
             loop.requestMetrics.leaveGetsOut(batch.count)
-            while let get = batch.takeNext() { item.connection.fail(get.stream, error) }
+            item.endGets { item.connection.fail($0, error) }
         } else {
             item.connection.fail(item.request.stream, error)
         }
@@ -222,9 +220,10 @@ final class LoopWorker: @unchecked Sendable {
         let leaseRead = leaseRead ?? loop.replica.beginLeaseRead()
         var answered: [ClientConnection] = []
         swap(&answered, &spareAnswered)
-        var longs = 0
+        var (longs, latest) = (0, began)
         func isOver() -> Bool {
-            loop.requestMetrics.recordLatencies(at: .now()).milliseconds(since: began)
+            latest = loop.requestMetrics.recordLatencies(at: .now())
+            return latest.milliseconds(since: began)
                 >= (short.isEmpty ? loop.longTurnMilliseconds : loop.settings.turnMilliseconds)
         }
         do throws(StoreError) {
@@ -236,7 +235,11 @@ final class LoopWorker: @unchecked Sendable {
                 if let leaseRead { scope = loop.replica.scope(of: leaseRead, snapshot: view.state.position.index) }
                 repeat {
                     takeUpcoming(view)
+                    let fetched = ahead.count > 0 ? MonotonicTime.now() : latest
                     for item in upcoming {
+                        // The work of GETs is to find their records.
+                        item.request.stopwatch.enter(.work, at: latest)
+                        item.request.stopwatch.enter(.queue, at: fetched)
                         loop.turnMetrics.shortWaitMax = max(
                             loop.turnMetrics.shortWaitMax, loop.turnMetrics.turns - item.request.turn)
                         serve(item, older, scope, view, &answered)
@@ -320,7 +323,7 @@ final class LoopWorker: @unchecked Sendable {
         _ answered: inout [ClientConnection]
     ) {
         let connection = item.connection
-        guard connection.isOpen else { return }
+        guard connection.isOpen else { return item.abandon() }
         note(connection, &answered)
         // A client that does not read its answers is answered when it does.
         guard !connection.isFull else { return connection.putBack(item.request) }
@@ -349,11 +352,14 @@ final class LoopWorker: @unchecked Sendable {
         var touched = GetBatch.Gathered()
         var answered = batch.count
         loop.requestMetrics.beginGets()
+        connection.tracer.beginGets(item.request)
         defer {
+            connection.tracer.endGets()
             count(answered - batch.count - touched.count, item.request.ground)
-            loop.requestMetrics.endGets(answered - batch.count - touched.count, since: item.request.came)
+            loop.requestMetrics.endGets(answered - batch.count - touched.count, since: item.request.stopwatch.began)
             if !touched.isEmpty {
-                let rest = Request(stream: 0, caller: .none, body: .gets(GetBatch(touched)), came: item.request.came)
+                let rest = Request(
+                    stream: 0, caller: .none, body: .gets(GetBatch(touched)), stopwatch: item.request.stopwatch)
                 postpone(WorkItem(connection: connection, request: rest), after: item.request.ground)
             }
         }

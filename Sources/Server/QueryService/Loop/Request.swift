@@ -6,7 +6,8 @@ import Wire
 final class Request {
     enum Body {
         case bind(Bind)
-        case describe(Describe)
+        /// With a sample it is a next step.
+        case describe(Describe, KeySample? = nil)
         /// GETs that came together; they have their own streams and principals.
         case gets(GetBatch)
         case multiGet(MultiGetBody)
@@ -56,8 +57,8 @@ final class Request {
     var turn = 0
     /// Where its next GETs begin among those that the worker has looked for ahead.
     var ahead = 0
-    /// When GETs came; 0 before the worker has looked at them.
-    var came: MonotonicTime
+    /// Of GETs, from when the worker has first looked at them. Others have theirs in the `RequestTracer`.
+    @exclusivity(unchecked) var stopwatch: Stopwatch
 
     /// What allows to answer a request that is ready.
     enum Ground: Equatable {
@@ -74,8 +75,8 @@ final class Request {
     /// Requests of the client that it stands for.
     var count: Int { if case let .gets(batch) = body { batch.count } else { 1 } }
 
-    init(stream: UInt32, caller: Caller, body: Body, mustBeNewest: Bool = false, came: MonotonicTime = MonotonicTime(nanoseconds: 0)) {
-        self.came = came
+    init(stream: UInt32, caller: Caller, body: Body, mustBeNewest: Bool = false, stopwatch: Stopwatch = Stopwatch()) {
+        self.stopwatch = stopwatch
         self.stream = stream
         self.caller = caller
         self.body = body
@@ -87,7 +88,7 @@ final class Request {
     /// A step of what has begun.
     var isContinuation: Bool {
         switch body {
-        case .countStep: true
+        case .countStep, .describe(_, _?): true
         case let .scanStep(isPartial, _): isPartial
         case let .watch(watch, _): watch.hasTakenLongStep
         default: false
@@ -126,7 +127,7 @@ extension Request.Body {
     fileprivate var isLong: Bool {
         switch self {
         case .count, .countStep, .scan, .scanStep: true
-        case let .describe(message): message.preamble.dataset == DatasetID(0) && message.code.isEmpty
+        case let .describe(message, sample): sample != nil || message.preamble.dataset == DatasetID(0) && message.code.isEmpty
         case let .multiGet(message): message.count > 64
         case let .watch(_, isBrief): !isBrief
         case let .steward(call): !call.method.changes
@@ -138,7 +139,7 @@ extension Request.Body {
     fileprivate var ageMilliseconds: UInt32? {
         let consistency: Consistency
         switch self {
-        case let .describe(message): consistency = message.preamble.consistency
+        case let .describe(message, _): consistency = message.preamble.consistency
         case let .gets(batch): consistency = batch.consistency
         case let .multiGet(message): consistency = message.head.consistency
         case let .count(message): consistency = message.preamble.consistency

@@ -98,6 +98,7 @@ final class LargeWriteQueue {
         begun[ObjectIdentifier(connection), default: [:]][stream] = body.byteCount
         begunBytes += body.byteCount
         lastBytes = body.byteCount
+        connection.tracer.enter(.work, on: stream)
         try handler.begin(opcode, stream: stream, body: body, from: connection)
     }
 

@@ -65,6 +65,12 @@ final class WriteProposer: @unchecked Sendable {
     private func send(_ group: [ProposedWrite]) {
         let isSmall = group.contains { $0.command.count <= Limits.lightRequestBytes && !$0.mayBeFiltered }
         let began = MonotonicTime.now()
+        for write in group {
+            write.connection.tracer.update(write.stream) {
+                $0.dataset = write.dataset
+                $0.stopwatch.enter(.sync, at: began)
+            }
+        }
         loop.replica.propose(together: group.map(\.command)) { [self] results in
             if isSmall {
                 loop.replica.noteWait(nanoseconds: MonotonicTime.now().nanoseconds(since: began), isWrite: true)

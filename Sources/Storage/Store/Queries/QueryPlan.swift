@@ -12,7 +12,9 @@ package struct QueryPlan {
         package internal(set) var index: UInt32?
         package internal(set) var entries = 0
         package internal(set) var records = 0
-        /// Bytes of these records in which words were looked for.
+        /// The records that a scan of the dataset has passed. They are not in `records`.
+        package internal(set) var scanned: Int = 0
+        /// Bytes of the records in which words were looked for.
         var foldedBytes: Int = 0
         /// No index ended within `QueryPlan.raceEntries`.
         package internal(set) var isRaceLost = false

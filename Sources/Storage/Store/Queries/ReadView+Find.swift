@@ -55,7 +55,10 @@ extension ReadView {
             }
         }
         guard search.readsDataset else { return ScanEnd(lastKey: nil, isComplete: false) }
-        return try scanDataset(&search, from: start, to: keys.to, prefix: keys.prefix, examinedMax: examinedMax, body)
+        let end = try scanDataset(
+            &search, from: start, to: keys.to, prefix: keys.prefix, examinedMax: examinedMax, body)
+        search.effort.scanned += end.examined
+        return end
     }
 
     /// Reads the record of an entry, through the mask and the whole filter. False if `body` says so.

@@ -1,3 +1,4 @@
+import AdminWire
 import ArgumentParser
 import Catalogue
 import ClusterAdmin
@@ -40,6 +41,21 @@ struct ObjectFileOptions: ParsableArguments {
         return changes
     }
 
+    /// The same for this cluster. `kho dataset infer` writes `keyFrom` whatever its level is.
+    func changes(only kind: ObjectKind? = nil, for cluster: ClusterOptions) async throws(CommandError) -> [ObjectChange] {
+        var changes = try self.changes(only: kind)
+        let joined = changes.indices.filter { changes[$0].kind == .dataset && changes[$0].document["keyFrom"] != nil }
+        guard !joined.isEmpty, let node = try? await cluster.administration().call(.nodeStatus).identity,
+            node.level ?? 0 < Level.six.rawValue
+        else { return changes }
+        StandardStreams.warn(
+            "keyFrom is left out, since it needs level 6: import with --key-from, or run kho cluster upgrade and apply again")
+        for index in joined {
+            changes[index].document = .object((changes[index].document.members ?? []).filter { $0.name != "keyFrom" })
+        }
+        return changes
+    }
+
     private static func check(_ objects: [WrittenObject], are kind: ObjectKind) throws(CommandError) {
         for object in objects where object.kind != kind {
             throw .badData(
@@ -55,7 +71,7 @@ struct ApplyOptions: ParsableArguments {
     var dryRun = false
 
     func run(only kind: ObjectKind?, _ cluster: ClusterOptions, _ output: OutputOptions) async throws {
-        let changes = try files.changes(only: kind)
+        let changes = try await files.changes(only: kind, for: cluster)
         for warning in changes.exportWarnings { StandardStreams.warn(warning) }
         guard !dryRun else { return try await preview(changes, cluster, output) }
         let administration = try cluster.administration()

@@ -22,7 +22,7 @@ struct DiffCommand: AsyncParsableCommand {
     @OptionGroup var output: OutputOptions
 
     func run() async throws {
-        let changes = try files.changes()
+        let changes = try await files.changes(for: cluster)
         let administration = try cluster.administration()
         var outcome: ChangeOutcome
         do throws(CommandError) {

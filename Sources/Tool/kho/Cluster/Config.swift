@@ -124,6 +124,7 @@ extension NodeConfiguration {
             .init("storage.page_reader", .bool(bounds.readsPages)),
             .init("limits.connections", .int(Int64(bounds.connections))), .init("loops.clients", .int(Int64(bounds.clientLoops))),
             .init("loops.busy_poll_microseconds", .int(Int64(bounds.busyPollMicroseconds))),
+            .init("loops.slow_milliseconds", .int(Int64(bounds.slowRequestMilliseconds))),
             .init("consensus.tick_milliseconds", .int(Int64(tickMilliseconds))),
             .init("consensus.election_ticks", .int(Int64(electionTicks))), .init("consensus.heartbeat_ticks", .int(Int64(heartbeatTicks))),
             .init("disclosures.folder", .string(disclosures.folder)), .init("disclosures.keep_days", .int(Int64(disclosures.keepDays))),

@@ -91,5 +91,6 @@ extension HelpExamples {
         "disclosure marks": "kho disclosure marks 2026-11",
         "disclosure record-loss": "kho disclosure record-loss --reason 'The disk of q1 failed' --yes",
         "audit": "kho audit --since 7d",
+        "requests": "kho requests --at 10:03 --sum",
     ]
 }

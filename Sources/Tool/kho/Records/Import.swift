@@ -37,7 +37,7 @@ struct ImportCommand: AsyncParsableCommand {
     var dryRun = false
     @Flag(help: "Compare the file with the stored records, and show what would change. Write nothing.")
     var diff: Bool = false
-    @Flag(help: "Write the edited rows of a clerk's workbook even if their records have changed or gone since its download.")
+    @Flag(help: "Write the edited rows of a clerk's workbook even if their records have changed since its download.")
     var overwrite: Bool = false
     @Option(help: ArgumentHelp("List the rejected records in this CSV file: line, column, rule, message.", valueName: "file"), completion: .file())
     var rejects: String?
@@ -314,6 +314,7 @@ struct ImportCommand: AsyncParsableCommand {
         }
         guard summary.plan.count(.conflict, .gone) > 0 || summary.rejects.hasConflicts else { return false }
         StandardStreams.note("edited rows conflict with later changes: --diff shows them, and --overwrite writes them")
+        StandardStreams.note("a deleted record returns only if you clear the version of its row")
         return true
     }
 
