@@ -73,6 +73,9 @@ class Choice(AtANode):
 
     def test_a_change_of_node_is_logged_and_not_repeated_while_all_nodes_fail(self):
         first, second = (self.node(name, refusals=[error(5001, 9, 1)] * 3) for name in "ab")
-        with mock.patch.object(kho._NodeChoice, "_STAY_SECONDS", 60, create=True), self.assertLogs("kho") as logs:
-            self.assertEqual(self.connect(first, second).as_("secret").principal(), "b")
+        # On a busy machine, a slow node would otherwise be left for its silence.
+        self.enterContext(mock.patch.object(kho._NodeChoice, "overdue", return_value=60))
+        client = self.connect(first, second, connect_timeout=30, deadline=60)
+        with mock.patch.object(kho._NodeChoice, "_STAY_SECONDS", 60), self.assertLogs("kho") as logs:
+            self.assertEqual(client.as_("secret").principal(), "b")
         self.assertEqual(logs.output, [f"INFO:kho:changed from node {first} to {second}: the node answered KHO-5001"])

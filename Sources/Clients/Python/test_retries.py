@@ -11,7 +11,7 @@ from test_watch import Watching, error
 
 
 class Sharing(Watching):
-    settings = {"silence": 60, "deadline": 30}
+    settings = {"silence": 60, "deadline": 30, "connect_timeout": 30}
 
     def begin(self, opcode=kho._GET):
         """Begins a request, and does not wait for an answer."""
@@ -72,7 +72,7 @@ class Sharing(Watching):
 
 
 class Retries(Watching):
-    settings = {"silence": 60, "deadline": 30}
+    settings = {"silence": 60, "deadline": 30, "connect_timeout": 30}
     #: The opcode whose next request fails, and its ERROR; None loses the connection.
     failure = (None, None)
 

@@ -1099,7 +1099,11 @@ public final class ClientTest {
             peer.fail(frame.stream, 5001, 9, NodeError.Retry.LATER);
             return true;
         };
-        client(first, second).as("secret").get("d", "k");
+        Kho kho = client(Duration.ofSeconds(20), Duration.ofSeconds(60), first, second);
+        // Each move doubles the wait. On a busy machine, a slow node would otherwise be left for its silence.
+        NodeChoice choice = (NodeChoice) member(kho.core.connector, "choice");
+        for (int move = 0; move < 8; move++) choice.leftSilentNode(System.nanoTime());
+        kho.as("secret").get("d", "k");
         String change = "changed from node " + first.address() + " to " + second.address();
         until("it is logged", () -> logged.contains(change + ": the node answered KHO-5001"));
     }
