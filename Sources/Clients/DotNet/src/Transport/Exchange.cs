@@ -9,7 +9,12 @@ namespace Kho.Transport;
 /// </remarks>
 internal sealed class Exchange
 {
-    private sealed record Link(Frame Frame, Task<Link?>? Next);
+    private sealed class Link(Frame frame, Task<Link?>? next)
+    {
+        public Frame Frame { get; } = frame;
+
+        public Task<Link?>? Next { get; set; } = next;
+    }
 
     private TaskCompletionSource<Link?> _tail = NewTail();
     private Task<Link?>? _head;
@@ -59,7 +64,8 @@ internal sealed class Exchange
         var head = _head ?? throw new InvalidOperationException("the answer has no further frame");
         var link = await head.WaitAsync(cancellation).ConfigureAwait(false)
             ?? throw Connection.Failure(Retry.SameSequence);
-        _head = link.Next;
+        // While frames are ready, the caller runs in the continuation of an old link, which must not keep them all.
+        (_head, link.Next) = (link.Next, null);
         return link.Frame.Opcode == Opcode.Error
             ? throw new KhoException(Connection.Welcome.Explain(ErrorBody.Read(new BodyReader(link.Frame.Body))))
             : link.Frame.Body;
