@@ -7,12 +7,12 @@ from pathlib import Path
 
 from local_cluster import PORTS, Failure
 
-PROGRAMS = Path("/usr/lib/postgresql/15/bin")
+PROGRAMS = Path(os.environ.get("KHO_POSTGRES", "/usr/lib/postgresql/15/bin")).resolve()
 
 
 def require_postgres() -> None:
     if not (PROGRAMS / "initdb").exists():
-        raise Failure("PostgreSQL 15 is missing; try: apt-get install postgresql-15")
+        raise Failure(f"{PROGRAMS} has no PostgreSQL; try: apt-get install postgresql-15, or set KHO_POSTGRES")
 
 
 class LocalPostgres:

@@ -5,6 +5,8 @@ machine to itself. Latencies count from when a request was due.
 """
 
 import contextlib
+import csv
+import dataclasses
 import importlib
 import json
 import random
@@ -23,8 +25,6 @@ from local_postgres import PROGRAMS, LocalPostgres
 
 WRITES_PER_SECOND, CONNECT_SECONDS = 10, 3
 NICE = ["nice", "-n", "-10"]
-# The p99 in milliseconds, of "lookups" and of "writes". It is there when the traffic has ended.
-Latencies = dict[str, float]
 LOOKUP = """\\set row 2 * random(0, {last})
 \\set number :row * ((:row * 738219470 + 387420489) % 1000000000) % 1000000000
 with found as (select * from register where citizen = '024' || lpad(:number, 9, '0')),
@@ -32,6 +32,16 @@ with found as (select * from register where citizen = '024' || lpad(:number, 9, 
 select found.*, set_config('synchronous_commit', 'local', true) from found \\gset
 """
 WRITE = "insert into cases (id, note) values (gen_random_uuid(), 'x')"
+
+
+@dataclasses.dataclass
+class Latencies:
+    """In milliseconds. They are there when the traffic has ended."""
+
+    #: Of "lookups" and of "writes".
+    p99: dict[str, float] = dataclasses.field(default_factory=dict)
+    #: The slowest lookup of each second.
+    slowest: list[float] = dataclasses.field(default_factory=list)
 
 
 def citizen(row: int) -> str:
@@ -81,7 +91,7 @@ def kho_writes(node: str, certificate: Path, latencies: Latencies) -> Iterator[N
         finally:
             ended.set()
             repeating.result()
-    latencies["writes"] = p99([each.result() for each in writes])
+    latencies.p99["writes"] = p99([each.result() for each in writes])
 
 
 @contextlib.contextmanager
@@ -91,23 +101,25 @@ def on_kho(bench: Path, node: str, certificate: Path, folder: Path, rows: int, r
     start = int(time.time() + CONNECT_SECONDS + 1)
     words = f"run --endpoints {node} --dataset register --filters filters --allow-logged-reads --purpose test"
     words += f" --shape open-{rate} --warm-up 0 --seconds {WAIT_SECONDS_MAX} --start-at {start} --out lookups"
-    latencies: Latencies = {}
+    latencies = Latencies()
     with generator([str(bench), *words.split(), "--cert", str(certificate)], folder, {}, signal.SIGINT):
         time.sleep(start - time.time() - 0.1)
         with kho_writes(node, certificate, latencies):
             time.sleep(max(0, start - time.time()))
             yield latencies
     lookups = json.loads((folder / "lookups/summary.json").read_text())["operations"][0]
+    seconds = csv.DictReader((folder / "lookups/series.csv").read_text().splitlines())
+    latencies.slowest = [int(second["max"]) / 1e6 for second in seconds]
     shutil.rmtree(folder / "lookups")
     if lookups["errors"] or lookups["skipped"] or lookups["absent"]:
         raise Failure(f"lookups have failed: {lookups}")
-    latencies["lookups"] = lookups["response"].get("p99", lookups["response"]["max"]) / 1e6
+    latencies.p99["lookups"] = lookups["response"].get("p99", lookups["response"]["max"]) / 1e6
 
 
 @contextlib.contextmanager
 def on_postgres(server: LocalPostgres, rows: int, rate: int) -> Iterator[Latencies]:
     loads = {"lookups": (LOOKUP.format(last=(rows - 1) // 2), rate, 16), "writes": (WRITE, WRITES_PER_SECOND, 4)}
-    latencies: Latencies = {}
+    latencies = Latencies()
     with contextlib.ExitStack() as stack:
         for kind, (script, per_second, clients) in loads.items():
             (server.folder / f"{kind}.sql").write_text(script)
@@ -120,5 +132,9 @@ def on_postgres(server: LocalPostgres, rows: int, rate: int) -> Iterator[Latenci
     for kind in loads:
         (log,) = server.folder.glob(f"{kind}.log.*")
         lines = [[int(word) for word in line.split()] for line in log.read_text().splitlines()]
-        latencies[kind] = p99([line[2] / 1000 for line in lines if line[4] + line[5] / 1e6 >= began])
+        ended = [(second, line[2] / 1000) for line in lines if (second := line[4] + line[5] / 1e6 - began) >= 0]
+        latencies.p99[kind] = p99([latency for _, latency in ended])
+        for second, latency in ended if kind == "lookups" else []:
+            latencies.slowest += [0.0] * (int(second) + 1 - len(latencies.slowest))
+            latencies.slowest[int(second)] = max(latencies.slowest[int(second)], latency)
         log.unlink()

@@ -17,7 +17,7 @@ final class PostgresTarget: Target {
     private let port = HeldPort()
     private var process: ChildProcess?
     private var shape = DataShape()
-    private static let folders = ["/usr/lib/postgresql/15/bin"]
+    private static let folders = [getenv("KHO_POSTGRES").map { String(cString: $0) } ?? "/usr/lib/postgresql/15/bin"]
     static let database = "bench"
     private var configuration = [
         "shared_buffers = 1GB", "max_connections = 300", "max_wal_size = 8GB", "ssl = on", "ssl_min_protocol_version = 'TLSv1.3'",
