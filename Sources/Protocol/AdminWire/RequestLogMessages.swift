@@ -6,7 +6,7 @@ package struct RequestLogRequest: AdminRequestBody {
     package var since: Int64?
     /// Requests that began at this time or later are left out.
     package var until: Int64?
-    /// As `agency/system`.
+    /// As `agency/system`, or the system alone.
     package var consumer: String?
     /// `RequestLogPage.next` of the previous page.
     package var from: AuditPosition?
@@ -62,7 +62,7 @@ package struct RequestLine: AdminObject {
     package var examined: Int64?
     /// The columns of the index that it has used.
     package var index: String?
-    /// The requests of that minute, consumer and error for which the line stands. It describes the slowest.
+    /// The requests of that minute, consumer, dataset and reason for which it stands. It describes the slowest.
     package var count: Int64 = 1
 
     package init() {}

@@ -5,7 +5,7 @@ import Records
 ///
 ///     count u16, writable field u16 … | writes whole u8 | reads more u8 | compares values u8 |
 ///     records left u32, 2^32 − 1 for no limit | version key string16 | count u16, key part u16 … | is empty u8 |
-///     digits u16 | count u16, digits of a part u16 … | compares by scan u8
+///     digits u16 | count u16, digits of a part u16 … | compares by scan u8 | last erasure u64
 package struct ImportTerms: Equatable, Sendable {
     /// The fields that the principal may write, in some records at the least.
     package var writable: [FieldID] = []
@@ -27,6 +27,8 @@ package struct ImportTerms: Equatable, Sendable {
     package var digits: KeyDigits = KeyDigits()
     /// Whether a `shownDigest` is of what a scan shows, and not a GET.
     package var comparesByScan: Bool = false
+    /// The index of the dataset's last erasure; 0 unless the principal is of its owner.
+    package var lastErasure: UInt64 = 0
 
     /// Terms that allow nothing.
     package init() {}
@@ -47,6 +49,7 @@ package struct ImportTerms: Equatable, Sendable {
         out.write(UInt16(digits.whole))
         write(digits.parts.map { UInt16($0) })
         out.write(comparesByScan)
+        out.write(lastErasure)
     }
 
     init(from reader: inout ByteReader) throws(DecodingError) {
@@ -62,6 +65,7 @@ package struct ImportTerms: Equatable, Sendable {
         digits.whole = Int(try reader.readUInt16())
         digits.parts = try reader.readNumbers().map { Int($0) }
         comparesByScan = try reader.readBool()
+        lastErasure = try reader.readUInt64()
         guard (writable + keyParts).allSatisfy({ $0.rawValue <= Limits.fieldID }) else {
             throw .invalid(at: reader.position, "impossible field number")
         }

@@ -46,6 +46,12 @@ extension OpenedFile {
         } else if let column = records.versionColumn, column.keyTag != dataset.versionKey?.tag {
             StandardStreams.warn(
                 "the workbook was downloaded with other rights, so each row that differs is a conflict")
+        } else if records.versionColumn == nil, let exportTime, dataset.summary?.figures?.changedAt ?? 0 >= exportTime {
+            StandardStreams.warn(
+                """
+                records were changed or deleted after this workbook was exported, and it may undo that: --diff shows \
+                what it changes
+                """)
         }
     }
 

@@ -5,6 +5,7 @@
 # pip: oidc-provider-mock==0.3.4 authlib==1.6.12 openpyxl==3.1.5
 
 import itertools
+import re
 import subprocess
 from pathlib import Path
 
@@ -206,7 +207,8 @@ def main(rig: Rig) -> None:
         extend(person, last)
     log = [line for line in (rig.folder / "sso-access.log").read_text().splitlines() if "/ho/record" in line]
     check("Apache has logged the reads", len(log) > 20)
-    check("but no query of theirs", [line for line in log if "?" in line], [])
+    # The referrer may be the page of a waiting file, whose id is random.
+    check("but no query of theirs", [line for line in log if re.search(r"\?(?!file=[0-9a-f]{32}$)", line)], [])
 
 
 with Rig() as test_rig:

@@ -88,8 +88,16 @@ import Testing
         let empty = try await found.follow("Add a record")
         #expect(try await empty.press("check", ["key": ["24000000011"]]).faults == ["key"])
         try await empty.check(["key": [key], "f1": ["Mới"]]).commit()
-        try await empty.check(["key": [key], "f1": ["Trùng"]]).commit()
+        #expect(try await empty.check(["key": [key], "f1": ["Trùng"]]).text.contains("has this key already"))
         #expect(try await stored("ho")[key]?.first == "Mới")
+
+        // A waiting check forgets whom it has shown.
+        let waiting = try await form.check(["f1": ["Khác"]])
+        #expect(waiting.text.contains("Mới →"))
+        try office.cluster.command(["delete", "ho", key, "--erase", "--yes"], as: "owner")
+        let page = try await clerk.get(waiting.path).html
+        #expect(!page.contains("Mới") && page.contains("deleted meanwhile"))
+        try await empty.check(["key": [key], "f1": ["Mới"]]).commit()
     }
 
     @Test func aCheckBeyondTheDailyLimitSpendsNoneOfIt() async throws {

@@ -165,6 +165,7 @@ extension ClientTests {
                 ScriptedNode.Behaviour { seen, connection in if seen.opcode == .get { Self.answer(seen, connection) } })
             let client = try client(node)
             let other = client.as(.token("a.b.c"))
+            _ = try await client.identity()
             let options = ReadOptions(deadline: .milliseconds(50))
             #expect(
                 await failure { () throws(KhoError) in try await other.get(key("1"), from: dataset, options) }

@@ -25,7 +25,7 @@ struct RequestLogTests {
 
     private func add(_ consumer: String, work: Int64 = 0, minute: Int64 = 0, to log: RequestLog) {
         clock.time.withLock { $0 = Self.start + minute * 60_000 }
-        log.add(.init(consumer: consumer, error: 0), nanoseconds: UInt64(work)) {
+        log.add(.init(consumer: consumer), nanoseconds: UInt64(work)) {
             var line = RequestLine()
             (line.consumer, line.work) = (consumer, work)
             return line

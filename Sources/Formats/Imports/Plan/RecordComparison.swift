@@ -88,8 +88,8 @@ struct RecordComparison: Sendable {
             let nothing = WriteOperation(kind: .update, dataset: dataset.id, key: row.key)
             return .change(RecordChange(kind: kind, line: row.line, operation: nothing))
         }
-        if kind == .gone, hasOnlyEdits {
-            return .rejected(Reject(line: row.line, rule: .conflict, message: "the record was deleted meanwhile"))
+        if let message = mistake(in: row, as: kind) {
+            return .rejected(Reject(line: row.line, rule: .refused, message: message))
         }
         values = codes.withCodes(values).filter { differs($0.0, $0.1, stored) }
         // In a conflict, such a difference may be the other writer's.
@@ -135,6 +135,17 @@ struct RecordComparison: Sendable {
         return key.version(of: row.key, row.values + rest) == shown ? .outdated : .conflict
     }
 
+    /// Why the writer must not even be offered to write a row that seems to conflict.
+    private func mistake(in row: MappedRecord, as kind: RecordChange.Kind) -> String? {
+        guard kind.needsChoice else { return nil }
+        if hasOnlyEdits, kind == .gone { return "the record was deleted meanwhile" }
+        guard let shown = row.version else { return hasOnlyEdits ? "another record has this key already" : nil }
+        guard case .own(let key) = versions, case let own = key.version(of: row.key, []).key, own != shown.key,
+            downloadedKeys.contains(own)
+        else { return nil }
+        return "the row has the version of another row: correct its key, or sort all columns together"
+    }
+
     private func reject(of values: Values, in row: MappedRecord, isNew: Bool) -> Reject? {
         func reject(_ field: FieldID, _ rule: Reject.Rule, _ message: String) -> Reject {
             Reject(line: row.line, column: dataset.schema.field(field)?.name, rule: rule, message: message)
@@ -149,6 +160,9 @@ struct RecordComparison: Sendable {
             }
             if !writable.contains(field) {
                 return reject(field, .refused, "you may read this field, but not change it")
+            }
+            if hasVersions, !isNew, dataset.importTerms?.keyParts.contains(field) == true {
+                return reject(field, .refused, "the value is a part of the key: add a new record, and delete this one")
             }
             if let message = codes.fault(of: value, in: field) {
                 return reject(field, .schema(.notInCodeList), message)

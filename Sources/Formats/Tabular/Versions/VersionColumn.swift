@@ -21,7 +21,7 @@ package struct VersionColumn: Equatable, Sendable {
 
     /// Nil for any other heading. Only the brackets count, which survive every encoding.
     package init?(heading: String) {
-        let bytes = heading.utf8
+        let bytes = heading.lowercased().utf8
         guard bytes.last == UInt8(ascii: ")"), let start = bytes.lastIndex(of: UInt8(ascii: "(")) else { return nil }
         let parts = bytes[start...].dropFirst().dropLast().split(separator: UInt8(ascii: ":")).map {
             String(decoding: $0, as: UTF8.self)

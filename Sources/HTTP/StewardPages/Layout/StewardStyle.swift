@@ -30,8 +30,8 @@ enum StewardStyle {
         .agreements :is(th, td) { min-width: 7rem } .agreements small { display: block }
         :is(.sample, .changes) small, .cell { display: block } .changes td { overflow-wrap: anywhere }
         del { color: var(--bad) } ins { color: var(--good); font-weight: 600; text-decoration: none }
-        @media screen and (min-width: 60rem) { .full h1 { margin: .5rem 0 } .full main > p { max-width: none }
-          .full form { margin: .5rem 0; padding-block: .5rem } .full .pager { margin: .35rem 0 } }
+        @media screen and (min-width: 60rem) { .full h1 { margin: .25rem 0 } .full main > p { max-width: none }
+          .full form { margin: .35rem 0; padding-block: .35rem } .full .pager { margin: .35rem 0 } }
         input[type=file] { width: 100%; height: auto }
         """
 

@@ -95,7 +95,7 @@ struct ChangeList: Sendable {
             parts.append("<p>\(lead)</p>\(keys(plan.examples(.outdated).map(\.key), of: plan.count(.outdated)))")
         }
         if !newer.isEmpty {
-            let lead = words.say("The file lacks these records. They are newer than it, so they are not deleted:")
+            let lead = words.say("The file lacks these records. They may be newer than it, so they are not deleted:")
             parts.append("<p>\(lead)</p>\(keys(newer.prefix(ImportPlan.keysMax).map(\.text), of: newer.count))")
         }
         return parts.isEmpty

@@ -86,10 +86,12 @@ struct UpdateCheck: Sendable {
         do throws(Problem) { mirror = try await upload.surplus(beside: keys, of: file) } catch { throw .problem(error) }
     }
 
-    /// Whether the fields and the clerk's rights are as they were. Each write has its own condition on its record.
+    /// Whether the fields and the clerk's rights are as they were, and nobody whom it may show was erased.
+    /// Each write has its own condition on its record.
     func holds(in now: DatasetDescription) -> Bool {
         dataset.id == now.id && dataset.schema == now.schema && dataset.versionKey == now.versionKey
             && dataset.writable == now.writable && dataset.sharing == now.sharing
+            && dataset.importTerms?.lastErasure == now.importTerms?.lastErasure
     }
 
     private static func open(_ content: UploadedFile, by upload: FileUpload) async throws(Obstacle) -> OpenedFile {

@@ -10,7 +10,8 @@ extension RequestLog {
     /// Takes what the query service reports. The names are looked up later, and only for a line.
     func add(_ request: NotableRequest, namedBy store: StateStore) {
         let kind = Kind(
-            consumer: request.principal.map { "\($0.rawValue)" } ?? request.certificate, error: request.error)
+            consumer: request.principal.map { "\($0.rawValue)" } ?? request.certificate, reason: request.reason,
+            dataset: request.trace.dataset.rawValue)
         add(kind, nanoseconds: request.trace.stopwatch.nanoseconds) {
             RequestLine(request, try? store.withReadView { view throws(StoreError) in view.catalogue })
         }

@@ -117,6 +117,8 @@ package struct RequestFilter {
     func takes(_ line: RequestLine) -> Bool {
         guard let end = TimestampText.parse(withOffset: line.time) else { return false }
         guard end >= request.since ?? .min, end &- line.milliseconds < request.until ?? .max else { return false }
-        return request.consumer?.utf8.elementsEqual(line.consumer.utf8) != false
+        guard let wanted = request.consumer?.utf8 else { return true }
+        let name = line.consumer.utf8
+        return wanted.elementsEqual(name) || wanted.elementsEqual(name.drop { $0 != UInt8(ascii: "/") }.dropFirst())
     }
 }

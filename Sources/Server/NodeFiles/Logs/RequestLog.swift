@@ -6,15 +6,18 @@ import Synchronization
 
 /// A query node's slow and refused requests. A queue of its own makes and writes the lines, so no answer waits.
 ///
-/// Beyond the bounds of a minute, the requests of one consumer and error share the line of the slowest of them.
+/// Beyond the bounds of a minute, the requests of one kind share the line of the slowest of them.
 package final class RequestLog: Sendable {
     /// The requests that may share a line.
     package struct Kind: Hashable, Sendable {
         let consumer: String
-        let error: UInt16
+        let reason: String
+        var dataset: UInt32
 
         /// - Parameter consumer: any text that tells consumers apart.
-        package init(consumer: String, error: UInt16) { (self.consumer, self.error) = (consumer, error) }
+        package init(consumer: String, reason: String = "", dataset: UInt32 = 0) {
+            (self.consumer, self.reason, self.dataset) = (consumer, reason, dataset)
+        }
     }
 
     private struct Entry {
@@ -73,6 +76,9 @@ package final class RequestLog: Sendable {
                 state.sum += 1
                 state.waiting.append(entry)
             } else {
+                var kind = kind
+                // A client can name any number.
+                if state.shared.count >= Self.linesMax { kind.dataset = 0 }
                 let other = state.shared[kind]
                 if let other, other.nanoseconds >= nanoseconds { entry = other }
                 entry.count = 1 + (other?.count ?? 0)

@@ -35,6 +35,10 @@ extension ImportTerms {
         isEmpty = sample.keys.isEmpty && sample.isWhole
         digits = KeyDigits(of: sample.keys)
         comparesByScan = inForce.lookup == .scan
+        guard plan.isOwner else { return }
+        do throws(StoreError) { lastErasure = try view.lastErasure(in: dataset.id).rawValue } catch {
+            throw .store(error)
+        }
     }
 
     private static func versionKey(for plan: AccessPlan, of agency: AgencyID, secret: [UInt8]) -> [UInt8] {

@@ -117,7 +117,7 @@ extension RequestLine {
         let longest = max(queue, barrier, work, sync)
         let cause: Message =
             if longest == sync, ["put", "update", "delete", "batch", "openSession", "steward"].contains(operation) {
-                "waited for the disks or links of the cluster"
+                "waited for the storage nodes and this node to store the write"
             } else if longest == sync {
                 "waited for this node's disk to sync the disclosure log"
             } else if longest == barrier {

@@ -16,7 +16,8 @@ struct RequestsCommand: AsyncParsableCommand {
             A time is a day (2026-12-01) or a moment ('2026-12-01 08:30') in Vietnam, or an age (12h, 7d).
             """)
     @Option(
-        help: ArgumentHelp("List this minute and the two beside it. 10:03 alone is its last time.", valueName: "time"))
+        help: ArgumentHelp(
+            "List the three minutes around this time. A time of day is one of the last 24 hours.", valueName: "time"))
     var at: String?
     @Option(help: ArgumentHelp("List requests from this time on. The default period is one hour.", valueName: "time"))
     var since: String?
@@ -32,9 +33,9 @@ struct RequestsCommand: AsyncParsableCommand {
     /// The first millisecond of the period, and the first after it.
     func period(now: Int64) throws(CommandError) -> (since: Int64, until: Int64?) {
         // A time of day is its last occurrence until then. The clock of whoever has named it may be ahead.
-        var latest = now + 3_600_000
+        var latest = now + 300_000
         func moment(_ text: String?, of option: String, isEnd: Bool) throws(CommandError) -> Int64? {
-            guard let text, case .moment(let time) = TimeOption("1970-01-02 " + text) else {
+            guard let text, case .moment(let time) = TimeOption("1970-01-02 " + text.replacing("h", with: ":")) else {
                 return try TimeOption.moment(text, of: option, isEnd: isEnd, now: now)
             }
             return latest - (latest - time) % 86_400_000
@@ -46,7 +47,11 @@ struct RequestsCommand: AsyncParsableCommand {
         let given = try moment(since, of: "--since", isEnd: false)
         if let given { latest = given + 86_400_000 }
         let end = try moment(until, of: "--until", isEnd: true)
-        let start = given ?? min(end ?? now, now) - 3_600_000
+        var first = given
+        if first == nil, case .day? = until.map(TimeOption.init) {
+            first = try moment(until, of: "--until", isEnd: false)
+        }
+        let start = first ?? min(end ?? now, now) - 3_600_000
         guard start < end ?? .max else { throw .usage("--until is before --since") }
         return (start, end)
     }
@@ -54,13 +59,18 @@ struct RequestsCommand: AsyncParsableCommand {
     func run() async throws {
         let now = WallClock.now()
         let (start, end) = try period(now: now)
+        // The log of kho-http has the role first.
+        let consumer = consumer?.split(separator: "/").suffix(2).joined(separator: "/")
         var request = RequestLogRequest()
         (request.since, request.until, request.consumer) = (start, end, consumer)
         let administration = try cluster.administration()
         let trail = try await RequestTrail.take(administration, request)
         StandardStreams.note("the period is from \(TimeOption.phrase(start)) to \(TimeOption.phrase(end ?? now))")
         output.print(sum ? trail.sums : trail.list)
-        if let consumer, consumer != "anonymous", trail.isEmpty {
+        if trail.isEmpty {
+            StandardStreams.note("a refused token is listed under its gateway, and kho-http logs what reaches no node")
+        }
+        if let consumer, consumer.contains("/"), trail.isEmpty {
             await UnknownCodes.warn(of: [("principal", consumer)]) { try await administration.call(.catalogueList, $0) }
         }
         for part in trail.parts {

@@ -44,7 +44,7 @@ class Person:
 
     def press(self, step: str) -> None:
         """Presses a form's button."""
-        self.enter(f'button[value="{step}"]')
+        self.enter(f'button[value="{step}"]:not([hidden])')
 
     def tick(self, name: str, *values: str) -> None:
         """Ticks or unticks boxes."""
