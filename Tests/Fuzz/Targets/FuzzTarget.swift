@@ -20,7 +20,7 @@ struct FuzzTarget: Sendable {
         wireTargets, peerFrameTargets, peerTargets, snapshotTargets, logTargets, catalogueTargets, conditionTargets,
         recordTargets, textTargets, tokenTargets, historyTargets, backupTargets, webTargets, formTargets,
         [pieceTarget, fileTarget, inferenceTarget, stewardTarget, queryTarget, positionTarget, disclosureLineTarget],
-        fenceTargets, [clusterFileTarget],
+        fenceTargets, noteTargets, [clusterFileTarget],
     ]
 }
 

@@ -119,6 +119,10 @@ private func wireSeeds() throws -> [[UInt8]] {
     described.pausedRights = [PausedRights(until: "2027-03-02T17:00:00Z", actions: described.actions, fields: described.schema.fields)]
     var undo = WriteOperation(kind: .put, dataset: DatasetID(7), key: [65], condition: .absent)
     undo.noErasureAfter = LogIndex(8)
+    var (compared, importable) = (plain, described)
+    compared.shownDigest = 7
+    importable.importTerms = ImportTerms()
+    importable.importTerms?.writable = [FieldID(1)]
     return [
         try frame(Hello(client: "c", clientVersion: "1")), try frame(Bind(token: [1, 2])), try frame(Ping(number: 1)), try frame(OpenSession(handle: 1)),
         try frame(Get(preamble: preamble, key: [65])), try frame(MultiGet(preamble: preamble, keys: [[65], [66, 67]])),
@@ -142,6 +146,7 @@ private func wireSeeds() throws -> [[UInt8]] {
         try frame(Counted(info: info, records: 3, groups: [Value.null, .bool(true), .string("x")].map { .init(value: $0, records: 1) })),
         try frame(Description(info: info, datasets: [described])),
         try frame(Write(batch: [undo, .erasure(of: [66], in: DatasetID(7))], preamble: preamble, session: SessionID(4), sequence: 7)),
-        try frame(WireError.erasureNeedsLevel),
+        try frame(WireError.erasureNeedsLevel), try frame(Description(info: info, datasets: [importable])),
+        try frame(Write(batch: [compared], preamble: preamble, session: SessionID(4), sequence: 8)),
     ]
 }
