@@ -66,8 +66,9 @@ extension World {
             let token = UInt64(number) << 32 | clients[number].sequence
             if dice.permille(60) { return wish(number, .command(.write(Workload.partnersWrite(token: token, seen: clients[number].lastWritten, &dice)))) }
         }
-        if settings.hasUpgrade,
-            let command = UpgradeWorkload.next(work: indexWork(at: reached(at: clients[number].place)), &dice)
+        if let level = upgrade?.level,
+            let command = UpgradeWorkload.next(
+                work: indexWork(at: reached(at: clients[number].place)), level: level, &dice)
         {
             return wish(number, .command(command))
         }

@@ -19,6 +19,9 @@ final class UpgradeCheck {
             directory: folder + "/upgrade", cluster: world.cluster, options: .init(mapBytes: 64 << 20))
     }
 
+    /// The level after the last entry that any node has applied.
+    var level: Level { store.level }
+
     /// Takes the entries that a node applies, and skips those that another has applied before.
     func apply(_ entries: [LogEntry]) throws(StoreError) {
         for entry in entries where entry.index == store.applied.position.index.next {
@@ -31,11 +34,11 @@ final class UpgradeCheck {
             }
             try store.withReadView { view throws(StoreError) in
                 let isBuilding: Bool = try Self.isBuilding(view)
-                let isUpgraded: Bool = view.catalogue.level == .four && !isBuilding
+                let isUpgraded: Bool = view.catalogue.level >= .four && !isBuilding
                 let found: ArraySlice<String> = UpgradeWorkload.spellings.prefix(isUpgraded ? .max : 2)
                 answers.append(names.filter { found.contains($0.value) }.keys.sorted())
                 if isBuilding { world.counts.entriesOfUpgrades += 1 }
-                if isUpgraded { world.counts.entriesAfterUpgrades += 1 }
+                if isUpgraded, view.catalogue.level == .newest { world.counts.entriesAfterUpgrades += 1 }
                 try ask(view, of: "the log")
             }
         }

@@ -3,7 +3,7 @@ import Core
 import Records
 import Store
 
-/// What clients ask for in a world that is raised from level 3 to 4 with two folded indexes.
+/// What clients ask for in a world that is raised from level 3 to 6 with two folded indexes.
 enum UpgradeWorkload {
     /// The dataset `places`, whose two fields have the same value.
     static let dataset: DatasetID = DatasetID(6)
@@ -29,15 +29,21 @@ enum UpgradeWorkload {
     /// The next command; nil if it is the turn of `Workload`.
     ///
     /// - Parameter work: the index that needs a step, as the client's node has it.
-    static func next(work: UInt32?, _ dice: inout Dice) -> Command? {
+    /// - Parameter level: the cluster's.
+    static func next(work: UInt32?, level: Level, _ dice: inout Dice) -> Command? {
         // On either side of the cursor after a build's first step.
         let number: Int = 504 + dice.below(16)
         switch dice.below(24) {
-        case 0: return .level(.four, actor: ModelState.administrator)
+        case 0: return .level(dice.pick([.four, .five, .six]), actor: ModelState.administrator)
         case 1: return file
         case 2...3: return work.map { .indexStep(index: $0) }
         case 4: return write([operation(.delete, number)])
         case 5...15: return write([operation(.put, number, .string(dice.pick(spellings + ["Cư Kuin"])))])
+        case 16 where level >= .six:
+            guard var hint = work.map({ IndexHint(index: $0) }) else { return nil }
+            let key = operation(.delete, number).key
+            hint.append(key.span.bytes)
+            return .indexHint(hint)
         default: return nil
         }
     }
