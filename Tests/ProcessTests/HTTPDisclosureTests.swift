@@ -108,7 +108,7 @@ extension ProcessTests {
             try HTTPSocket(port: http.bus.port).send("GET \(path)100 HTTP/1.1\r\nHost: a\r\nX-JWT-Assertion: \(owner)\r\n\r\n")
             try await wait(for: "the request log", seconds: 40) {
                 let log = try Files.text("\(http.bus.files).out")
-                return log.contains(" error=4002 trace=\(trace)") && log.contains(/ 499 .*found-owner.* node=n\d/)
+                return log.contains(" error=4002 trace=\(trace)") && log.contains(/Z 499 .*found-owner.* node=n\d/)
             }
         }
 

@@ -10,7 +10,7 @@ deploy_six
 say "a member without space for its files and a new machine with a full disk hold up no other"
 cp cluster.toml whole.toml
 power_on n5
-sed -i "/^storage.n4/a storage.n5 = \"${address[n5]}\"" cluster.toml
+sed -i "/^storage.n4/a query.n5 = \"${address[n5]}\"" cluster.toml
 expect on n5 mount -t tmpfs -o size=8m none /var/lib/kho
 for name in n3 q2; do shorten $name 20; done
 expect on n3 mount --bind -o ro /etc/kho /etc/kho
