@@ -23,7 +23,9 @@ def draw(days: dict[str, Day]) -> str:
 
     parts = [text(LEFT, 18, "The slowest lookup of each second", "start")]
     for place, name in enumerate(reversed(days)):
-        parts.append(text(WIDTH - 8 - 110 * place, 18, f"{'—' if name == 'Kho' else '- -'} {name}", "end", COLOURS[name]))
+        parts.append(
+            text(WIDTH - 8 - 110 * place, 18, f"{'—' if name == 'Kho' else '- -'} {name}", "end", COLOURS[name])
+        )
     for milliseconds in (10**power for power in range(decades + 1)):
         parts.append(f'<path d="M{LEFT} {height(milliseconds):.0f}H{WIDTH}" stroke="#ddd"/>')
         parts.append(text(LEFT - 6, height(milliseconds) + 4, f"{milliseconds:,} ms", "end"))

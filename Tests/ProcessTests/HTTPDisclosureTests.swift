@@ -98,14 +98,16 @@ extension ProcessTests {
             let header = ["traceparent": "00-\(trace)-00f067aa0ba902b7-01"]
             #expect(try ["100", "CANARY"].map { try http.ask(path + $0, as: reader, header).status } == [200, 429])
             let list = try await http.world.run(["requests", "--consumer", "found-reader/s", "-o", "csv"])
-            #expect(list.status == 0 && list.output.contains(/,get,found,.*KHO-4002/) && !list.output.contains("CANARY"))
+            #expect(
+                list.status == 0 && list.output.contains(/,get,found,.*KHO-4002/) && !list.output.contains("CANARY"))
             let sums = try await http.world.run(["requests", "--sum", "--at", "0m", "-o", "csv"])
             #expect(sums.output.contains(/found-reader.s,\w+,1,\d+,KHO-4002/))
 
             let nodes = http.world.cluster.queryNodes.compactMap(\.process)
             for node in nodes { node.signal(SIGSTOP) }
             defer { for node in nodes { node.signal(SIGCONT) } }
-            try HTTPSocket(port: http.bus.port).send("GET \(path)100 HTTP/1.1\r\nHost: a\r\nX-JWT-Assertion: \(owner)\r\n\r\n")
+            try HTTPSocket(port: http.bus.port).send(
+                "GET \(path)100 HTTP/1.1\r\nHost: a\r\nX-JWT-Assertion: \(owner)\r\n\r\n")
             try await wait(for: "the request log", seconds: 40) {
                 let log = try Files.text("\(http.bus.files).out")
                 return log.contains(" error=4002 trace=\(trace)") && log.contains(/Z 499 .*found-owner.* node=n\d/)

@@ -78,7 +78,9 @@ package struct Mirroring {
             return 0
         }
         do throws(KhoError) {
-            let removed = try await plan.remove(from: dataset, by: client, timeout: timeout, after: summary.removed, wrote: { summary.progress.noteWrite(at: $0) })
+            let removed = try await plan.remove(
+                from: dataset, by: client, timeout: timeout, after: summary.removed,
+                wrote: { summary.progress.noteWrite(at: $0) })
             if removed < plan.surplus.count {
                 StandardStreams.note(
                     "\(HumanText.grouped(plan.surplus.count - removed)) records stay, since they changed meanwhile")

@@ -34,9 +34,11 @@ extension WebService {
         // People open it in a spreadsheet.
         query.dialect.hasByteOrderMark = kind == .csv
         try query.check()
-        let key = isForEditing && kind == .xlsx ? try await caller.viewForImport(dataset.code).description.versionKey : nil
+        let key =
+            isForEditing && kind == .xlsx ? try await caller.viewForImport(dataset.code).description.versionKey : nil
         return try await file(
-            dataset.code, kind, query, context, isEnglish: isEnglish, isForPerson: true, versionKey: key, request, caller)
+            dataset.code, kind, query, context, isEnglish: isEnglish, isForPerson: true, versionKey: key, request,
+            caller)
     }
 
     private func file(

@@ -27,7 +27,9 @@ struct UpdatePages: Sendable {
     /// Why she cannot use her right to write on these pages.
     var obstacle: String? {
         guard visit.agency.isClerk else { return words.noClerk }
-        guard dataset.knowsItsRecords else { return words.say("Your rights allow you neither to look up nor to list these records.") }
+        guard dataset.knowsItsRecords else {
+            return words.say("Your rights allow you neither to look up nor to list these records.")
+        }
         let seesAll = dataset.owner == visit.agency.code || dataset.summary?.figures != nil
         guard !seesAll, dataset.importTerms?.comparesValues != true else { return nil }
         return words.say("You can change these records here once the data centre has finished its upgrade.")
@@ -76,7 +78,8 @@ struct UpdatePages: Sendable {
         ]
         if !mayMirror { inputs.removeLast() }
         let download = words.say("Download the current records, to edit them in Excel")
-        let offer: HTML = dataset.actions.contains(.scan) ? "<p><a href=\"\(link("records.xlsx"))\">\(download)</a></p>" : ""
+        let offer: HTML =
+            dataset.actions.contains(.scan) ? "<p><a href=\"\(link("records.xlsx"))\">\(download)</a></p>" : ""
         return page(
             title, status: status, faults: faults,
             """

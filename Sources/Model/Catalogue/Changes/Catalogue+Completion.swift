@@ -287,7 +287,8 @@ extension Catalogue {
             return CompletedChange(change: CatalogueChange(kind: .dataset, document: whole))
         }
         // Person, key parts and indexes are kept by numbers, not by names that the same document may change.
-        var whole = named.completed(by: self.document(of: old).removing("person").removing("keyFrom").removing("indexes"))
+        var whole = named.completed(
+            by: self.document(of: old).removing("person").removing("keyFrom").removing("indexes"))
         if let fields = named["fields"]?.array {
             whole = whole.replacing("fields", by: .array(try completed(fields, of: old.schema, removed: removed)))
         } else if let name = removed.first(where: { old.schema.field(named: $0) != nil }) {
