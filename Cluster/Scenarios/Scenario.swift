@@ -50,7 +50,7 @@ package struct Scenario: Equatable, Sendable {
     /// A year of a province, whose acts and faults are in `YearCalendar`.
     package struct Year: Equatable, Sendable {
         package var citizens: Int
-        /// It begins with the programs of release 0.5.0. Otherwise this build begins it at level 3.
+        /// It begins with the programs of release 0.6.0. Otherwise this build begins it at level 3.
         package var needsRelease: Bool
     }
 

@@ -139,8 +139,8 @@ extension Scenario {
     private mutating func readYear(_ reader: ConfigurationReader) throws(ConfigurationError) {
         guard let entry = reader.file["year.citizens"] ?? reader.file["year.release"] else { return }
         guard let citizens = try reader.integer("year.citizens", in: 2_000...100_000), storage == 3, query == 2,
-            network == .plain, faults.isEmpty, mix == nil, logFaults.isEmpty, !hasCopies
-        else { throw reader.error(entry, "[year] needs citizens, the default nodes and network, and no faults or copies") }
+            [.plain, .proxy].contains(network), faults.isEmpty, mix == nil, logFaults.isEmpty, !hasCopies
+        else { throw reader.error(entry, "[year] needs citizens, the default nodes, and no namespaces, faults or copies") }
         year = Year(citizens: citizens, needsRelease: try reader.boolean("year.release") ?? false)
     }
 

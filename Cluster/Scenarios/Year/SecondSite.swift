@@ -68,9 +68,7 @@ import KhoClient
         }
         site.trouble.kill(Self.oldVoters + Self.oldQueryNodes)
         site.lookForRepairs()
-        for folder in try (Self.oldVoters + Self.oldQueryNodes).map({ try site.node($0).dataFolder }) {
-            for name in Files.names(in: folder) { FileAccess.removeTree("\(folder)/\(name)") }
-        }
+        for name in Self.oldVoters + Self.oldQueryNodes { try site.empty(name) }
         return served
     }
 

@@ -11,6 +11,8 @@ import Records
     static let erasedText: String = "the-address-that-must-leave-every-disk"
     /// The citizen who is corrected after the wrong import.
     private static let corrected: Int = 105
+    /// The citizen whom the second site erases.
+    private static let erasedLater: Int = 110
 
     /// The months that have ended.
     private(set) var ended: Int = 0
@@ -64,7 +66,7 @@ import Records
         // Two wrong clocks in a row must not agree, since nodes remember a reading for some seconds.
         let minutes: Int = 27 * 60 + site.trouble.tally.plannedCount
         let others: [YearFault] = [.fullDisk(node), .fullLogDisk, .clock(node, minutes: minutes)]
-        return site.trouble.random.pick(kills + others)
+        return site.trouble.random.pick(kills + others + [.slowDisk(node, milliseconds: 2_000), .slowLinks(node)])
     }
 
     // MARK: The acts
@@ -96,7 +98,7 @@ import Records
     private func upgradePrograms() async throws {
         try site.installThisBuild()
         try await site.restart(["n1", "n5"])
-        try await importNightly(moving: 0)
+        try await faults.strike(.slowDisk(.follower)) { [self] in try await importNightly(moving: 0) }
         try await load.waitForEveryClient()
         try await faults.strike(.kill(.leader), during: load.waitForEveryClient)
         try await site.restart(["n2", "n3", "n4", "n6"])
@@ -198,16 +200,20 @@ import Records
                     "update \(Citizens.code) \(Citizens.key(Self.corrected)) address=corrected", as: "office")
             }
             try await load.waitForEveryClient()
-            try await writer.expect(records: [Self.erased: nil]) {
-                let key: String = Citizens.key(Self.erased)
-                return try await site.kho("delete \(Citizens.code) \(key) --erase --yes", as: "office", repeating: [2])
-            }
+            try await erase(Self.erased)
+        }
+    }
+
+    private func erase(_ number: Int) async throws {
+        try await writer.expect(records: [number: nil]) {
+            let key: String = Citizens.key(number)
+            return try await site.kho("delete \(Citizens.code) \(key) --erase --yes", as: "office", repeating: [2])
         }
     }
 
     private func undoAndRefresh() async throws {
         try await undo()
-        try await faults.strike(.kill(.query)) { [self] in
+        try await faults.strike(.kill(.query), .slowDisk(.leader)) { [self] in
             let report = try await importNightly(moving: 10)
             let (written, unchanged) = (try report.number("written"), try report.number("unchanged"))
             check(
@@ -254,7 +260,7 @@ import Records
             try await site.kho(pause + " --urgent --reason maintenance --until", end, as: "office")
         }
         try await faults.strike(.kill(.all), during: load.waitForEveryClient)
-        try await faults.strike(.clock(.query), during: load.waitForEveryClient)
+        try await faults.strike(.clock(.query), .slowLinks(.leader), during: load.waitForEveryClient)
         try await writer.expect(grants: grants) { try await site.kho(pause + " --cancel", as: "office") }
 
         let victim: String = YearSite.archiver
@@ -288,6 +294,8 @@ import Records
         try await writer.expect(grants: ["tax": grant]) { try await site.kho("agreement approve", taxAgreement) }
         check("the old site returned, was fenced and served nobody", try await second.meetOldSite())
         try await load.waitForEveryClient()
+        FileAccess.removeTree(try site.node(YearSite.standby).dataFolder + "/lost")
+        try await erase(Self.erasedLater)
         try await second.addVoters()
     }
 
@@ -312,7 +320,7 @@ import Records
         try await drill()
     }
 
-    /// Replays the lost site's archive from March on, and extracts the citizens of that month.
+    /// Replays the lost site's archive from March on, and extracts and restores that month.
     private func drill() async throws {
         let cluster: String = "--cluster-id \(try firstBackup.required("clusterID")) --backup-key"
         try await faults.strike(.kill(.leader)) { [self] in
@@ -331,11 +339,22 @@ import Records
         try await site.kho(
             "node extract --dataset \(Citizens.code) --at \(index) " + cluster, site.key, site.archive, "--to", path)
         var march = writer.history.records.compactMapValues { $0.possible(at: index...index, nil)[0] }
-        march[Self.erased] = nil
+        for number in [Self.erased, Self.erasedLater] { march[number] = nil }
         let lines = [try Files.text(path), Citizens.csv(march)].map { Set($0.split(whereSeparator: \.isNewline)) }
         check(
-            "the archive gives back \(march.count) citizens as they were in March, and not the erased one",
+            "the archive gives back \(march.count) citizens as they were in March, and not the erased ones",
             lines[0].symmetricDifference(lines[1]).sorted().map(String.init))
+
+        // The lost site's archive lacks its end.
+        let restored: Document = try await site.kho(
+            "node restore --force --at \(index) " + cluster, site.key, site.archive, "--config",
+            site.node("n3").configuration)
+        let count = try restored["datasets"]?.array?.first { $0["dataset"]?.string == Citizens.code }?.number("records")
+        let files = try await site.files(of: "n3", with: Self.erasedText)
+        check(
+            "a restoration of March repeats the erasures of both sites",
+            files + (count == UInt64(march.count) ? [] : [JSONWriter.compact(restored)]))
+        try site.empty("n3")
         try await load.reader.takeCensus()
     }
 

@@ -18,18 +18,28 @@ enum YearFault: Sendable {
     case fullLogDisk
     /// The clock is wrong for the whole act. By default it shows another day.
     case clock(Victim, minutes: Int = 26 * 60)
+    /// Each sync takes so long for the whole act. Like the next, it is left out unless the network is `proxy`.
+    case slowDisk(Victim, milliseconds: Int = 300)
+    /// The links to all other nodes have this delay for the whole act.
+    case slowLinks(Victim, milliseconds: Int = 150)
+
+    var isSlowness: Bool { kind == .slowDisk || kind == .slow }
+    var lastsForTheAct: Bool { kind == .clock || isSlowness }
 
     var kind: FaultKind {
         switch self {
         case .kill: .kill
         case .fullDisk, .fullLogDisk: .diskFull
         case .clock: .clock
+        case .slowDisk: .slowDisk
+        case .slowLinks: .slow
         }
     }
 
     var victim: Victim {
         switch self {
         case .kill(let victim), .fullDisk(let victim), .clock(let victim, _): victim
+        case .slowDisk(let victim, _), .slowLinks(let victim, _): victim
         case .fullLogDisk: .query
         }
     }
@@ -54,11 +64,11 @@ enum YearFault: Sendable {
         during act: @escaping @Director () async throws -> Void
     ) async throws {
         var planned: [(fault: YearFault, names: [String])] = []
-        for fault in faults {
+        for fault in faults where !fault.isSlowness || stage.network != nil {
             trouble.tally.plan(fault.kind)
             planned.append((fault, try await names(of: fault.victim)))
         }
-        for (fault, names) in planned where fault.kind == .clock { try await begin(fault, on: names) }
+        for (fault, names) in planned where fault.lastsForTheAct { try await begin(fault, on: names) }
         var hasEnded: Bool = false, isOnCue: Bool = false
         var tasks: [Task<Void, any Error>] = [
             Task {
@@ -75,12 +85,14 @@ enum YearFault: Sendable {
         } else {
             try await Task.sleep(for: .milliseconds(trouble.random.next() % 500))
         }
-        for (fault, names) in planned where fault.kind != .clock {
+        for (fault, names) in planned where !fault.lastsForTheAct {
             tasks.append(Task { try await begin(fault, on: names) })
         }
         // Nothing goes on after a failure.
         for task in tasks { _ = await task.result }
         for task in tasks { try await task.value }
+        for disk in stage.slowDisks.values { try disk.set(milliseconds: 0) }
+        try stage.network?.set([:])
         for (fault, names) in planned where fault.kind == .clock {
             try await site.wait(for: "the alarm CLOCK", on: names) { $0.alarms.contains("CLOCK") }
             try await setClock(of: names[0], minutes: 0)
@@ -121,6 +133,10 @@ enum YearFault: Sendable {
         case .clock(_, let minutes): try await setClock(of: names[0], minutes: minutes)
         case .fullDisk: try await fill(names[0], of: names[0], until: ["LOW_SPACE", "OUT_OF_SPACE"])
         case .fullLogDisk: try await fill(names[0] + " log", of: names[0], until: ["DISCLOSURES"])
+        case .slowDisk(_, let milliseconds): try stage.slowDisks[names[0]]?.set(milliseconds: milliseconds)
+        case .slowLinks(_, let milliseconds):
+            let slow = LinkCondition(delayMilliseconds: milliseconds)
+            try stage.network?.set(Partition.isolate(names[0], of: stage.members).reduce(into: [:]) { $0[$1] = slow })
         case .kill:
             trouble.kill(names)
             try await Task.sleep(for: .milliseconds(trouble.random.next() % 1_000))

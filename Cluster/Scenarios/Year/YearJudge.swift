@@ -7,7 +7,7 @@ import Records
 extension Run {
     func runYear(_ year: Scenario.Year) async throws -> Verdict {
         guard release != nil || !year.needsRelease else {
-            throw ScenarioFailure("it needs --release with a folder that has kho and khod of release 0.5.0 (885c3984)")
+            throw ScenarioFailure("it needs --release with a folder that has kho and khod of release 0.6.0 (74a621c8)")
         }
         let (site, began): (YearSite, Int64) = (try YearSite(self), WallClock.now())
         defer { site.stage.tearDown() }

@@ -22,7 +22,7 @@ import Records
     private(set) var repeated: Int = 0
     /// What an outage has added to all clocks.
     private(set) var skippedMilliseconds: Int = 0
-    /// That of release 0.5.0; one less without it, so that the short form crosses two changes of level.
+    /// That of release 0.6.0; 3 without it, so that the short form crosses the change of folding too.
     let firstLevel: Int64
     let stage: Stage
     let trouble: Trouble
@@ -51,14 +51,16 @@ import Records
         for name in ["kho-http", "kho-check"] { try Self.install(name, from: build, in: installed) }
         try Self.install("kho", from: run.release ?? build, in: installed)
         if let release = run.release {
-            firstLevel = 4
+            firstLevel = 5
             try Self.install("khod", from: release, in: installed)
         } else {
             firstLevel = 3
             try Self.install("khod", from: build, in: installed) { "\($0) --known-level 3" }
         }
         // These kinds give the stage clocks, a spare storage node and a spare query node.
-        stage = try Stage(run.scenario, [.clock, .replaceVoter, .addLearner], folder: run.folder, programs: installed)
+        var kinds: Set<FaultKind> = [.clock, .replaceVoter, .addLearner]
+        if run.scenario.network == .proxy { kinds.insert(.slowDisk) }
+        stage = try Stage(run.scenario, kinds, folder: run.folder, programs: installed)
         let schedule: Schedule = .init(run.scenario, seconds: run.seconds, seed: run.seed)
         trouble = Trouble(stage, Watch(stage), schedule, seed: run.seed, start: .now())
     }
@@ -221,6 +223,12 @@ import Records
     func configure(_ name: String, _ table: String) throws {
         let path: String = try node(name).configuration
         try Files.write(Files.text(path) + "\n" + table + "\n", to: path)
+    }
+
+    /// Empties the data directory of a node that is down.
+    func empty(_ name: String) throws {
+        let folder = try node(name).dataFolder
+        for entry in Files.names(in: folder) { FileAccess.removeTree("\(folder)/\(entry)") }
     }
 
     /// Writes a file, and returns its path.
