@@ -28,7 +28,10 @@ else
     await foreach (var record in kho.ScanAsync("shops", new() { Limit = records }))
     {
         scanned += Verify(record);
-        if (args[0] == "live" && scanned % (records / 20) == 0) live = Math.Max(live, GC.GetTotalMemory(true));
+        if (args[0] != "live" || scanned % (records / 20) != 0) continue;
+        // All batches that the credit allows are there by then.
+        await Task.Delay(100);
+        live = Math.Max(live, GC.GetTotalMemory(true));
     }
     if (scanned != records) throw new InvalidDataException($"the scan returned {scanned} of {records} records");
     Console.WriteLine(args[0] == "live" ? live : Process.GetCurrentProcess().PeakWorkingSet64);

@@ -36,7 +36,7 @@ import Testing
         ("batch.receipt.ticket = 0", "'receipt' is inaccessible"),
         ("_ = outbox.held", "'held' is inaccessible"),
         ("outbox.errorTickets = [:]", "'errorTickets' is inaccessible"),
-        ("gate.durableTicket = 9", "'durableTicket' is inaccessible"),
+        ("gate.durableTicket = 9", "'durableTicket' setter is inaccessible"),
     ]
 
     @Test func noBypassCompiles() throws {
