@@ -110,9 +110,10 @@ struct Exchange {
     }
 
     /// Adds a step's reading to the request's trace.
-    func trace(_ effort: QueryPlan.Effort) {
+    func trace(_ search: borrowing QueryPlan) {
+        let (effort, scanned) = (search.effort, search.scanned)
         connection.tracer.update(stream) {
-            $0.examined += effort.records + effort.scanned
+            $0.examined += effort.records + scanned
             $0.index = effort.index ?? $0.index
         }
     }

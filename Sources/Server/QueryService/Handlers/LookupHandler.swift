@@ -27,7 +27,7 @@ struct LookupHandler {
         }
         guard var search = found else { return false }
         let isComplete: Bool = try scan.fill(by: &search, limits, examinedMax: .max, exchange, view)
-        exchange.trace(search.effort)
+        exchange.trace(search)
         exchange.loop.queryMetrics.lookedUp(by: lookup.prepared.index.id)
         try exchange.gate.checkProgress(of: scan.batch)
         try scan.send(isComplete: isComplete, info, plan, exchange, view)

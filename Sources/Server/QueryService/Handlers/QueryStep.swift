@@ -112,7 +112,7 @@ struct QueryStep {
     func note(
         _ search: QueryPlan, _ progress: inout SearchProgress, since began: MonotonicTime, _ view: borrowing ReadView
     ) {
-        exchange.trace(search.effort)
+        exchange.trace(search)
         if search.effort.isRaceLost, search.readsDataset { progress.isRaceLost = true }
         defer { progress.isNoted = true }
         let records: Int = progress.recordsBeforePause + search.effort.records

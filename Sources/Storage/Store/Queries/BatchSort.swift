@@ -67,7 +67,7 @@ package final class BatchSort {
             textBytes += column.textBytes(of: record)
             return !hasLongKey && textBytes / QueryPlan.foldedBytesPerRecord < examinedMax
         }
-        search.effort = pass.effort
+        (search.effort, search.scanned) = (pass.effort, pass.scanned)
         recordsLeft = (pass.visibleLeft ?? 0) - pass.effort.records
         if recordsLeft < 0 || hasLongKey {
             refusal = recordsLeft < 0 ? .tooManyRecords : .longKey

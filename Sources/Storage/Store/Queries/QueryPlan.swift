@@ -12,9 +12,7 @@ package struct QueryPlan {
         package internal(set) var index: UInt32?
         package internal(set) var entries = 0
         package internal(set) var records = 0
-        /// The records that a scan of the dataset has passed. They are not in `records`.
-        package internal(set) var scanned: Int = 0
-        /// Bytes of the records in which words were looked for.
+        /// Bytes of these records in which words were looked for.
         var foldedBytes: Int = 0
         /// No index ended within `QueryPlan.raceEntries`.
         package internal(set) var isRaceLost = false
@@ -31,6 +29,8 @@ package struct QueryPlan {
     /// The permitted and usable paths, those with more bound columns first.
     package let paths: [IndexPath]
     package internal(set) var effort = Effort()
+    /// The records that a scan of the dataset has passed. Hidden ones count, so this is for administrators only.
+    package internal(set) var scanned: Int = 0
     /// The keys that a prepared lookup has found. It has no paths then.
     var found: LookupBuffer?
 

@@ -57,7 +57,7 @@ extension ReadView {
         guard search.readsDataset else { return ScanEnd(lastKey: nil, isComplete: false) }
         let end = try scanDataset(
             &search, from: start, to: keys.to, prefix: keys.prefix, examinedMax: examinedMax, body)
-        search.effort.scanned += end.examined
+        search.scanned += end.examined
         return end
     }
 
