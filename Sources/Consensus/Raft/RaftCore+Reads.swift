@@ -2,8 +2,11 @@ import Core
 
 /// Reads as new as the moment they were asked (ReadIndex, thesis §6.4). They need no clock.
 extension RaftCore {
-    /// A late answer is still valid, so a read waits long: 5 s by default. It fails at once when the leader is lost.
-    private var readDeadline: Int { now + 25 * configuration.electionTicks }
+    /// A late answer is still valid, so a read waits long: 5 s, however short the election timeout is. It fails at once
+    /// when the leader is lost.
+    private var readDeadline: Int {
+        now + max(25 * configuration.electionTicks, 5_000 / max(1, configuration.tickMilliseconds))
+    }
 
     mutating func read(_ read: ReadID) {
         if role == .leader {

@@ -52,8 +52,8 @@ import Testing
         #expect(patience(&one) == 110)
     }
 
-    @Test(arguments: [249, 250]) func aReadTakesALateAnswerUntilItsDeadline(_ ticks: Int) {
-        var one = OneCore(2)
+    @Test(arguments: [249, 250], [4, 10]) func aReadTakesALateAnswerUntilItsDeadline(_ ticks: Int, election: Int) {
+        var one = OneCore(2) { ($0.tickMilliseconds, $0.electionTicks) = (20, election) }
         one.hear(1, 1, .heartbeat(commit: LogIndex(0), context: 0))
         one.persist()
         one.step(.read(ReadID(7)))
