@@ -1,4 +1,5 @@
 import Core
+import Inference
 import KhoClient
 import Tabular
 
@@ -21,12 +22,17 @@ extension DatasetDescription {
         func highest(_ dataset: DatasetDescription) -> Sensitivity {
             dataset.schema.fields.map(\.sensitivity).reduce(dataset.hasPersonalKey ? .personal : .public, max)
         }
+        let names = ColumnNames(other)
+        func isLoosened(_ heading: String, of sensitivity: Sensitivity) -> Bool {
+            switch names.target(of: heading) {
+            case .field(let field): field.sensitivity < sensitivity
+            case .key: sensitivity >= .personal && !other.hasPersonalKey
+            default: false
+            }
+        }
         return sharing.rawValue > other.sharing.rawValue || hasPersonalKey && !other.hasPersonalKey
             || highest(self) > highest(other)
-            || schema.fields.contains { own in
-                other.schema.fields.contains {
-                    ($0.name == own.name || $0.title == own.title) && $0.sensitivity < own.sensitivity
-                }
-            }
+            || schema.fields.contains { own in [own.name, own.title].contains { isLoosened($0, of: own.sensitivity) } }
+            || hasPersonalKey && [keyName, keyTitle ?? ""].contains { isLoosened($0, of: .personal) }
     }
 }

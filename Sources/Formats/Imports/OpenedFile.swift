@@ -93,7 +93,11 @@ package struct OpenedFile {
 
     /// Adds what the file decides to the options. Throws if its rows are to be compared with their records, and the
     /// writer may not read these, or would reach its daily limit on the way.
-    package func prepare(_ options: inout ImportOptions, for dataset: DatasetDescription) throws(KhoError) {
+    ///
+    /// - Parameter isMirror: the keys of all records will be read too.
+    package func prepare(_ options: inout ImportOptions, for dataset: DatasetDescription, isMirror: Bool = false)
+        throws(KhoError)
+    {
         options.fileKeys = keys
         options.takesNames = !records.isExact && options.plannedWrite == nil
         options.downloadedKeys = downloadedKeys
@@ -101,6 +105,10 @@ package struct OpenedFile {
         if options.overwrites, hasVersions, versions(of: dataset)?.keyTag != dataset.versionKey?.tag {
             throw .invalid(
                 "--overwrite cannot tell which rows were edited, since the workbook was downloaded with other rights")
+        }
+        let shown = (kept + cleared).first { !dataset.writeOnly.contains($0.id) }
+        if options.overwrites, hasVersions, let shown {
+            throw .invalid("--overwrite cannot tell which rows were edited, since the column \(shown.name) is missing")
         }
         let read = dataset.schema.fields.filter {
             (hasVersions || !kept.contains($0)) && !dataset.writeOnly.contains($0.id)
@@ -115,7 +123,8 @@ package struct OpenedFile {
         else { return }
         // A scan for a personal key counts as a question too, and so does each batch that is written.
         let each = dataset.hasPersonalKey && dataset.importTerms?.comparesByScan == true ? 2 : 1
-        let needed = rows * each + (rows + options.batchRecords - 1) / options.batchRecords
+        let listed = isMirror && dataset.hasPersonalKey ? Int(clamping: dataset.summary?.figures?.records ?? 0) : 0
+        let needed = rows * each + listed + (rows + options.batchRecords - 1) / options.batchRecords
         guard needed > left else { return }
         var error = WireError.limitReached
         error.detail = """

@@ -68,6 +68,39 @@ import Testing
         #expect(try await stored("kin") == both.merging(["A1": ["late"], "A5": ["back"]]) { $1 })
     }
 
+    @Test func overwriteSparesRowsThatMayBeUnedited() async throws {
+        let fields = ["a", "b"].map { "{name: \($0), kind: string, sensitivity: public}" }.joined(separator: ", ")
+        try office.apply("{kind: dataset, code: hai, owner: owner, class: open, fields: [\(fields)]}")
+        try office.load("hai", ["key,a,b", "A1,a,b", "A2,a,b"])
+        var shifted = try await EditedSheet(of: "hai", by: clerk)
+        var narrow = shifted
+        try office.load("hai", ["key,a,b", "A1,theirs,theirs"])
+
+        narrow.remove(column: 2)
+        #expect(try imported(narrow.csv, "hai", "--overwrite").text.contains("the column b is missing"))
+        // A new first row was sorted in without the versions.
+        shifted.rows.append(["A0", "a", "b", shifted.rows[0][3]])
+        shifted.rows[0][3] = ""
+        #expect(try imported(shifted.csv, "hai", "--overwrite").text.contains("sort all columns together"))
+        #expect(try await stored("hai")["A1"] == ["theirs", "theirs"])
+        try office.apply("{kind: dataset, code: khac, owner: owner, class: open, fields: [\(fields)]}")
+        #expect(try imported(shifted.csv, "khac", "--dry-run").text.contains("exported from dataset hai"))
+    }
+
+    @Test func aWholeListCountsItsScanAgainstTheLimitBeforehand() async throws {
+        try office.apply(
+            """
+            - {kind: dataset, code: ba, owner: owner, class: sharedOnRequest, keySensitivity: personal,
+               fields: [{name: a, kind: string, sensitivity: public}]}
+            - {kind: agreement, code: ba, dataset: ba, consumer: health/health, actions: [get, scan, count, write],
+               fields: '*', purpose: p, recordsADay: 4}
+            """)
+        try office.load("ba", ["key,a", "A1,a", "A2,a", "A3,a"])
+        let commune = Person(port: clerk.port, token: try office.token("health"))
+        let page = try await commune.upload(Array("key,a\nA1,b\n".utf8), to: "ba", others: "delete")
+        #expect(page.text.contains("takes 5 records of the daily limit, and 4"), "\(page.text)")
+    }
+
     @Test func aFormCorrectsAddsAndDeletesAndLeadsBackToTheSearch() async throws {
         let key = "024000000011"
         let path = "/en/datasets/ho/records"

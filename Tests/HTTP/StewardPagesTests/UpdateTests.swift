@@ -76,6 +76,22 @@ import Testing
         #expect(page.text.contains("from another list") && page.fact("New") == page.fact("Rows in the file"))
     }
 
+    @Test func columnsOfAnotherListAreMatchedAsItsImportMatchesThem() async throws {
+        func list(_ code: String, _ fields: (names: String, level: String)...) throws {
+            let all = fields.map { "{name: \($0.names), kind: string, sensitivity: \($0.level)}" }
+            let rest = "class: sharedByDefault, fields: [\(all.joined(separator: ", "))]"
+            try office.apply("{kind: dataset, code: \(code), owner: owner, \(rest)}")
+        }
+        try list("kin1", ("name, title: Họ tên", "personal"))
+        try list("mo1", ("ho_ten, title: Họ Tên", "public"), ("phone", "personal"))
+        for code in ["nam1", "nam2"] { try list(code, ("name", "personal"), ("ward", "public")) }
+        for code in ["kin1", "nam1"] { try office.load(code, ["key,name", "N1,Người Mẫu"]) }
+        let looser = try await clerk.upload(EditedSheet(of: "kin1", by: clerk).csv, to: "mo1")
+        #expect(looser.text.contains("more restricted"))
+        let alike = try await clerk.upload(EditedSheet(of: "nam1", by: clerk).csv, to: "nam2")
+        #expect(alike.fact("New") == "1")
+    }
+
     /// The same pages in this process, where a test can take all slots.
     private func localPages() async throws -> (RunningService, Person, UploadSlots) {
         var configuration = try WebConfiguration.load("\(office.cluster.folder)/pages-\(clerk.port).toml")
@@ -162,6 +178,12 @@ import Testing
         try await clerk.upload(file("key,name", "\"Xã\nMới\",b", "\"Xã\nKhác\",c"), to: "xa").commit()
         let found = try await stored("xa").filter { $0.key.hasPrefix("Xã") }
         #expect(found.mapValues { $0[0] } == ["Xã\nMới": "b", "Xã Khác": "c"])
+
+        let workbook = try await clerk.post("/en/catalogue/xa/records.xlsx", [("purpose", "Sửa")]).body
+        try office.cluster.command(["delete", "xa", "Xã\nMới", "--yes"], as: "owner")
+        try FileAccess.replace(office.cluster.folder + "/old.xlsx", workbook)
+        try office.cluster.command(["import", "xa", "-f", office.cluster.folder + "/old.xlsx"], as: "owner")
+        #expect(try await stored("xa").keys.filter { $0.hasPrefix("Xã") } == ["Xã Khác"])
     }
 
     @Test func refusedUploadsChangeNothing() async throws {

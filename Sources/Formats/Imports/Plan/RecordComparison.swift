@@ -139,10 +139,11 @@ struct RecordComparison: Sendable {
     private func mistake(in row: MappedRecord, as kind: RecordChange.Kind) -> String? {
         guard kind.needsChoice else { return nil }
         if hasOnlyEdits, kind == .gone { return "the record was deleted meanwhile" }
-        guard let shown = row.version else { return hasOnlyEdits ? "another record has this key already" : nil }
-        guard case .own(let key) = versions, case let own = key.version(of: row.key, []).key, own != shown.key,
+        if hasOnlyEdits, row.version == nil { return "another record has this key already" }
+        guard case .own(let key) = versions, case let own = key.version(of: row.key, []).key, own != row.version?.key,
             downloadedKeys.contains(own)
         else { return nil }
+        if row.version == nil { return "another row has this row's version: sort all columns together" }
         return "the row has the version of another row: correct its key, or sort all columns together"
     }
 

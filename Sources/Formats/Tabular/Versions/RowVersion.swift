@@ -37,7 +37,9 @@ package struct VersionKey: Equatable, Sendable {
     /// The version of a record with these values. Those that are null or withheld do not count.
     package func version(of key: [UInt8], _ values: [(FieldID, Value)]) -> RowVersion {
         var message = ByteWriter(capacity: 512)
-        message.write16(key)
+        // An import trims a key that no record has any more, and puts a space for its line break.
+        let words = key.withUnsafeBytes { Array($0.trimmed.split { $0 <= 0x20 }.joined(separator: [0x20])) }
+        message.write16(words)
         let keyDigest = UInt32(truncatingIfNeeded: digest(message.bytes))
         message.write32(ShownDigest.encoded(values.map { ($0.0, $0.1.afterSpreadsheet) }))
         return RowVersion(values: digest(message.bytes), key: keyDigest)

@@ -66,7 +66,7 @@ struct UpdateCheck: Sendable {
             let input = try await Self.open(content, by: upload)
             if sent.removesOthers, let omission = input.records.omission { throw .file(omission) }
             origin = try await Self.origin(of: input, for: dataset, as: caller)
-            do throws(KhoError) { try input.prepare(&options, for: dataset) } catch {
+            do throws(KhoError) { try input.prepare(&options, for: dataset, isMirror: sent.removesOthers) } catch {
                 if case .node(let refusal) = error { throw .comparison(refusal.detail) }
                 throw .problem(caller.problem(error))
             }

@@ -120,7 +120,9 @@ struct ImportCommand: AsyncParsableCommand {
         }
         options.isPlan = diff
         options.overwrites = overwrite
-        do throws(KhoError) { try input.prepare(&options, for: dataset) } catch { throw CommandError(error) }
+        do throws(KhoError) { try input.prepare(&options, for: dataset, isMirror: mirror) } catch {
+            throw CommandError(error)
+        }
         let removal = !mirror ? nil : try await Mirroring(
             input, dataset, client, file: file, timeout: transfer.timeout.duration, isDryRun: dryRun, removeAtMost: removeAtMost)
         let files = try ImportFiles(state, at: statePath, rejects: rejects)
