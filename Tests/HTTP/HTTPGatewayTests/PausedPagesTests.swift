@@ -59,6 +59,10 @@ import Testing
             #expect(try await served.get(base + path + "ill", as: clerk)["detail"] == "until 2099-01-01T17:00:00Z")
             #expect(try await served.get(base + path + "poor", as: clerk).status == 400)
         }
+        try await until("the node lists the four refusals") {
+            let sums = try served.cluster.run(["requests", "--sum", "--consumer", "tax/clerk", "-o", "csv"])
+            return sums.output.contains(/,4,\d+,KHO-2005/)
+        }
         #expect(try await served.get(base + "records?where=ill%3Dtrue", as: clerk)["code"] == "KHO-2005")
         let patch = try await served.send(
             base + "records/a", as: clerk, method: "PATCH", body: #"{"fields":{"ill":true}}"#)

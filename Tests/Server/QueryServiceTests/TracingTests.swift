@@ -2,6 +2,7 @@ import Core
 import KhoClient
 import Synchronization
 import TestSupport
+import TestTLS
 import Testing
 import Wire
 
@@ -51,6 +52,32 @@ import Wire
             #expect([.barrier, .work].allSatisfy { request.trace.stopwatch.nanoseconds(in: $0) > 0 })
         }
         await world.stop()
+    }
+
+    @Test func aGetCountsItsWaitBehindAnotherShortRequest() async throws {
+        let world = try await world(slowMilliseconds: 0)
+        let owner = try await Asker(world, as: "own")
+        _ = noted.take()
+        let (preamble, key) = (owner.preamble([1]), World.key(0))
+        let first = try RawClient.frame(MultiGet(preamble: preamble, keys: [key]), 101)
+        owner.client.send(try first + RawClient.frame(Get(preamble: preamble, key: key), 102))
+        try await until("both are reported") { noted.count == 2 }
+        let ends = noted.take().map { $0.trace.stopwatch.began.nanoseconds + $0.trace.stopwatch.nanoseconds }
+        #expect(ends == ends.sorted())
+        await world.stop()
+    }
+
+    @Test func theNodeHearsOfAPausedFieldThatAClientNames() async throws {
+        let world = try await world(slowMilliseconds: 3_600_000)
+        for name in ["name", "owner"] as [Document] { try await world.grant(name, ["get", "scan"], [name]) }
+        let paused: WireError = try await world.pause(agreement: "owner")
+        let client = try await world.client("nobody")
+        let houses = client.dataset("houses")
+        await #expect(throws: KhoError.node(paused)) { try await houses.get("k", fields: ["owner"]) }
+        await #expect(throws: KhoError.node(paused)) { for try await _ in houses.scan(fields: ["owner"]) {} }
+        client.close()
+        await world.stop()
+        #expect(noted.take().filter { $0.error == paused.number }.map(\.trace.operation) == [.get, .scan])
     }
 
     @Test func aHeldAnswerIsReportedWhenItsClientGivesUp() async throws {

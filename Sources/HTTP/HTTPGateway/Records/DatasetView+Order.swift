@@ -8,9 +8,8 @@ extension DatasetView {
     func check(order: String) throws(Problem) {
         guard !order.isEmpty else { return }
         let name = WrittenOrder(order).name
-        guard description.schema.field(named: name) == nil, name != keyColumn else { return }
-        throw pause(ofField: name)
-            ?? Problem(.invalidCondition, detail: "order: \(unknown(field: name)); \(Self.orderForm)")
+        guard description.schemaWithPausedFields.field(named: name) == nil, name != keyColumn else { return }
+        throw Problem(.invalidCondition, detail: "order: \(unknown(field: name)); \(Self.orderForm)")
     }
 
     private var keyColumn: String { KeyColumn.name(description.keyName, beside: description.schemaWithPausedFields) }
@@ -30,7 +29,8 @@ extension DatasetView {
     func check(group name: String) throws(Problem) {
         guard !name.isEmpty else { return }
         guard let field = description.schema.field(named: name) else {
-            throw pause(ofField: name) ?? Problem(.invalidCondition, detail: "by: \(unknown(field: name))")
+            guard description.pause(ofField: name) == nil else { return }
+            throw Problem(.invalidCondition, detail: "by: \(unknown(field: name))")
         }
         guard !description.groupFields.contains(field) else { return }
         let names = description.groupFields.map(\.name).joined(separator: ", ")

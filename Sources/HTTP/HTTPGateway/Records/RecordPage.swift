@@ -26,7 +26,7 @@ extension Caller {
         of code: String, _ query: PageQuery, context: RequestContext, began: MonotonicTime, within milliseconds: Int
     ) async throws(Problem) -> RecordPage {
         let end = began.adding(milliseconds: UInt64(milliseconds))
-        return try await consistent(code) { view throws(Problem) in
+        return try await consistent(code, naming: query.fields) { view throws(Problem) in
             let fields = try query.fields.map { names throws(Problem) in try view.fields(named: names) }
             try view.check(order: query.order)
             let isByKey = query.order.isEmpty

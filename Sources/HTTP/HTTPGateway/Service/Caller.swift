@@ -100,9 +100,11 @@ package final class Caller: Sendable {
     /// Answers by what the dataset looks like, again if rights have changed meanwhile: what is shown and how it is
     /// shown must be of the same rights.
     ///
+    /// - Parameter fields: those that the request names. An answer for a paused one is of newer rights than the view.
     /// - Parameter body: gives the rights that the cluster answered under.
     func consistent<T>(
-        _ code: String, _ body: (DatasetView) async throws(Problem) -> (policy: LogIndex, value: T)
+        _ code: String, naming fields: [String]? = nil,
+        _ body: (DatasetView) async throws(Problem) -> (policy: LogIndex, value: T)
     ) async throws(Problem) -> (view: DatasetView, value: T) {
         var (view, isFresh) = (try await view(code), false)
         for _ in 0..<4 {
@@ -114,7 +116,9 @@ package final class Caller: Sendable {
                 (view, isFresh) = (newer, true)
                 continue
             }
-            if answer.policy == view.policy { return (view, answer.value) }
+            if answer.policy == view.policy, view.description.pause(ofFields: fields) == nil {
+                return (view, answer.value)
+            }
             over.store(true, ordering: .relaxed)
             (view, isFresh) = (try await freshView(code), true)
         }

@@ -29,24 +29,20 @@ package final class DatasetView: Sendable {
     }
 
     /// The fields of these names, without the key, which every record has. Throws for one that the caller does not see.
+    /// A paused one is left for the node to refuse, which logs that.
     func fields(named list: [String]) throws(Problem) -> [FieldID] {
         guard list.count <= Limits.fieldsPerDataset else {
             throw .invalid("fields: a dataset has at most \(Limits.fieldsPerDataset)")
         }
         var all: [FieldID] = []
         for name in list {
-            guard let field = description.schema.field(named: name) else {
+            guard let field = description.schemaWithPausedFields.field(named: name) else {
                 if name.utf8.elementsEqual(description.keyName.utf8) { continue }
-                throw pause(ofField: name) ?? .invalid("fields: \(unknown(field: name))")
+                throw .invalid("fields: \(unknown(field: name))")
             }
             all.append(field.id)
         }
         return all
-    }
-
-    /// The problem of a field that only a pause hides.
-    func pause(ofField name: String) -> Problem? {
-        description.pause(ofField: name).map { Problem(.node($0), hasToken: true) }
     }
 
     /// What is wrong with a name that is no field's. The same for a hidden field.

@@ -11,7 +11,7 @@ extension WebService {
         let context = try request.context()
         // A WATCH that is repeated under newer rights gets only what is left of the wait.
         let waitEnd = request.began.adding(milliseconds: UInt64(query.waitMilliseconds))
-        let (view, found) = try await caller.consistent(code) { view throws(Problem) in
+        let (view, found) = try await caller.consistent(code, naming: query.fields) { view throws(Problem) in
             let fields = try query.fields.map { names throws(Problem) in try view.fields(named: names) }
             let options = ReadOptions(fields: fields, context: context)
             let answer: Changes

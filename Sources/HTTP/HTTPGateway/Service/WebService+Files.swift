@@ -56,7 +56,7 @@ extension WebService {
         // By an outdated view the first records would be read, logged and charged twice.
         if current == nil, caller.kind == .token { _ = try await caller.freshView(code) }
         // The first records come before the answer's head, since what is wrong with the query can be said there alone.
-        let (view, download) = try await caller.consistent(code) { view throws(Problem) in
+        let (view, download) = try await caller.consistent(code, naming: query.fields) { view throws(Problem) in
             try await FileDownload.begin(query, view, caller, context, isDownload: request.method != .HEAD)
         }
         let end = request.began.adding(milliseconds: UInt64(timeouts.pageMilliseconds))

@@ -65,7 +65,7 @@ extension Caller {
             throw .invalid("keys must have 1 to \(Limits.multigetKeys) elements")
         }
         let bytes: [[UInt8]] = try keys.map { key throws(Problem) in Array(try RecordKey.read(key, "each key").utf8) }
-        return try await consistent(code) { view throws(Problem) in
+        return try await consistent(code, naming: names) { view throws(Problem) in
             let fields = try names.map { names throws(Problem) in try view.fields(named: names) }
             let options = ReadOptions(fields: fields, consistency: self.consistency, context: context)
             let text = RecordText(view, fields: fields)

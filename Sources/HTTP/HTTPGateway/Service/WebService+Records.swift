@@ -12,7 +12,7 @@ extension WebService {
         let names = try request.parameters(["fields"])["fields"].map(PageQuery.names)
         let context = try request.context()
         let bytes = Array(key.utf8)
-        let (view, found) = try await caller.consistent(code) { view throws(Problem) in
+        let (view, found) = try await caller.consistent(code, naming: names) { view throws(Problem) in
             let fields = try names.map { names throws(Problem) in try view.fields(named: names) }
             let options = ReadOptions(fields: fields, consistency: caller.consistency, context: context)
             let answer: RecordBytes

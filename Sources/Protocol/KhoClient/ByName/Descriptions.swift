@@ -78,18 +78,23 @@ extension DatasetDescription {
     /// index.
     func isCurrent(for answer: ReplyInfo?) -> Bool { answer?.policyIndex == describedAt && summary?.pause == nil }
 
-    /// The field of this name; the error lists the others.
+    /// The field of this name; the error lists the others. A request may name a paused one, so that the node refuses it
+    /// and logs that.
     func definition(of name: String) throws(KhoError) -> FieldDefinition {
-        if let field = schema.field(named: name) { return field }
-        if let pause = pause(ofField: name) { throw .node(pause) }
+        if let field = schemaWithPausedFields.field(named: name) { return field }
         let names = schema.fields.map(\.name).joined(separator: ", ")
         throw .invalid("\(code) has no field \"\(name)\" that the caller sees; it has \(names)")
     }
 
-    /// The same for a write, which may name a paused field: the node tells why it is refused.
-    func definition(toWrite name: String) throws(KhoError) -> FieldDefinition {
-        if let field = schemaWithPausedFields.field(named: name) { return field }
-        return try definition(of: name)
+    /// Throws if a node has answered for a paused field. It may have been withdrawn since, and would look like null.
+    func refusePaused(_ names: [String]?) throws(KhoError) {
+        if let pause = pause(ofFields: names) { throw .node(pause) }
+    }
+
+    /// `PAUSED`, if only a pause keeps one of these out of `schema`.
+    package func pause(ofFields names: [String]?) -> WireError? {
+        guard !pausedRights.isEmpty else { return nil }
+        return names?.lazy.filter { schema.field(named: $0) == nil }.compactMap(pause(ofField:)).first
     }
 
     /// The fields of these names; nil for all.

@@ -23,6 +23,7 @@ public struct KhoDataset: Sendable {
             let columns = try known.definitions(of: fields)
             let options = readOptions(fields == nil ? nil : columns, end.timeLeft)
             let reply = try await client.get(key.composedBytes, from: known.id, options)
+            try known.refusePaused(fields)
             let record = reply.value.map { KhoRecord($0, columns, disclosure: reply.info.disclosure) }
             return KhoReply(value: record, info: reply.info)
         }
@@ -38,6 +39,7 @@ public struct KhoDataset: Sendable {
                 let columns = try known.definitions(of: fields)
                 let options = readOptions(fields == nil ? nil : columns, end.timeLeft)
                 let reply = try await client.recordsBytes(part, from: known.id, options)
+                try known.refusePaused(fields)
                 var found: [KhoRecord?] = []
                 for (key, bytes) in zip(part, reply.value) {
                     if let bytes {

@@ -78,6 +78,7 @@ public struct KhoRecords: AsyncSequence, Sendable {
                 var pass: KhoScan.Batches.Iterator
                 if let begun { pass = begun } else { pass = try begin(old) }
                 guard let batch = try await pass.next(isolation: actor) else { return left = 0 }
+                try old.refusePaused(scan.fields)
                 isCurrent = old.isCurrent(for: pass.info)
                 outcome = .success((pass, batch))
             } catch {

@@ -37,7 +37,7 @@ public struct KhoWrite: Sendable {
         var numbered: [WriteOperation.Field] = []
         // Sorted, so that of several faults the same one is reported each time.
         for (name, given) in fields.sorted(by: { $0.key < $1.key }) {
-            let field = try known.definition(toWrite: name)
+            let field = try known.definition(of: name)
             let value = given?.khoValue ?? .null
             guard value != .withheld, value != .masked else {
                 throw .invalid(

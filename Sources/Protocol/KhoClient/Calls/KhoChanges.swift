@@ -65,6 +65,7 @@ extension KhoDataset {
         return try await fresh.read(by: call.end, describesAgainIf: begins) { known throws(KhoError) in
             let columns = try known.definitions(of: fields)
             let answer = try await client.watch(known.id, call, readOptions(fields == nil ? nil : columns, nil))
+            try known.refusePaused(fields)
             let named = try KhoChanges<String, KhoRecord>(
                 answer, to: call, key: { String(decoding: $0, as: UTF8.self) },
                 record: { KhoRecord($0, columns, disclosure: answer.info.disclosure) })

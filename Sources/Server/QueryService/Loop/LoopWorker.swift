@@ -236,10 +236,16 @@ final class LoopWorker: @unchecked Sendable {
                 repeat {
                     takeUpcoming(view)
                     let fetched = ahead.count > 0 ? MonotonicTime.now() : latest
+                    var isAfterOthers = false
                     for item in upcoming {
-                        // The work of GETs is to find their records.
+                        // The work of GETs is to find their records. Other requests read theirs while they are served.
                         item.request.stopwatch.enter(.work, at: latest)
                         item.request.stopwatch.enter(.queue, at: fetched)
+                        if case .gets = item.request.body {
+                            if isAfterOthers { item.request.stopwatch.enter(.queue, at: .now()) }
+                        } else {
+                            isAfterOthers = true
+                        }
                         loop.turnMetrics.shortWaitMax = max(
                             loop.turnMetrics.shortWaitMax, loop.turnMetrics.turns - item.request.turn)
                         serve(item, older, scope, view, &answered)
