@@ -87,6 +87,32 @@ import Testing
         #expect(try imported(shifted.csv, "khac", "--dry-run").text.contains("exported from dataset hai"))
     }
 
+    @Test func aTickWritesOnlyHerOwnEditsOfARow() async throws {
+        let fields = ["a", "b", "c"].map { "{name: \($0), kind: string, sensitivity: public}" }.joined(separator: ", ")
+        try office.apply("{kind: dataset, code: bon, owner: owner, class: open, fields: [\(fields)]}")
+        try office.load("bon", ["key,a,b,c", "A1,a,b,c", "A2,a,b,c", "A3,a,b,c"])
+        var sheet = try await EditedSheet(of: "bon", by: clerk)
+        for index in sheet.rows.indices { sheet.rows[index][1] = "mine" }
+        try office.load("bon", ["key,a,b,c", "A1,a,theirs,", "A2,theirs,b,c"])
+        try office.cluster.command(["delete", "bon", "A3", "--yes"], as: "owner")
+        let check = try await clerk.upload(sheet.csv, to: "bon")
+        #expect(check.fact("For you to decide") == "3" && check.text.contains("may have been erased"))
+        try await check.commit(["mine": ["2", "3"]])
+        #expect(try await stored("bon") == ["A1": ["mine", "theirs", ""], "A2": ["mine", "b", "c"]])
+    }
+
+    @Test func aPauseBeforeTheButtonIsNamed() async throws {
+        let terms = "dataset: ho, consumer: tax/tax, fields: [name], purpose: p"
+        try office.apply(
+            "{kind: principal, agency: tax, code: tax, clerk: true}",
+            "{kind: agreement, code: nghi, actions: [get, scan, write], \(terms)}")
+        let commune = Person(port: clerk.port, token: try office.token("tax"))
+        let check = try await commune.upload(Array("cccd,name\n024000000002,Sửa\n".utf8), to: "ho")
+        try office.cluster.command(["agreement", "pause", "nghi", "--urgent", "--until", "2099-01-01", "--reason", "r"])
+        let page = try await check.press("commit")
+        #expect(page.status == 403 && page.text.contains("Sharing is paused"), "\(page.text)")
+    }
+
     @Test func aWholeListCountsItsScanAgainstTheLimitBeforehand() async throws {
         try office.apply(
             """
@@ -182,6 +208,21 @@ import Testing
         try await clerk.open("/en/datasets/cay/edit").check(["f1": ["B"], "f2": ["Vải"]]).commit()
         #expect(try await clerk.upload(EditedSheet(of: "cay", by: clerk).csv, to: "cay").fact("Unchanged") == "3")
         #expect(try await stored("cay").keys.sorted() == ["A~Lúa", "A~Ngô", "B~Vải"])
+    }
+
+    @Test func aNewKeyMatchesItsColumnsAndKeepsTheirZeros() async throws {
+        let list = ["xa", "nam"].map { "{name: \($0), kind: string, sensitivity: public}" }.joined(separator: ", ")
+        try office.apply("{kind: dataset, code: dan, owner: owner, class: open, keyFrom: [xa, nam], fields: [\(list)]}")
+        try office.load("dan", ["xa,nam", "07680,2025", "07681,2025"])
+        var sheet = try await EditedSheet(of: "dan", by: clerk)
+        sheet.rows += [["07680~2027", "07681", "2028", ""], ["07682~2028", "07682", "2028", ""]]
+        let check = try await clerk.upload(sheet.csv, to: "dan")
+        #expect(check.fact("New") == "1" && check.text.contains("it must be 07681~2028"))
+
+        let form = try await clerk.open("/en/datasets/dan/edit")
+        let doubted = try await form.press("check", ["f1": ["7680"], "f2": ["2025"]])
+        #expect(doubted.text.contains("have 5 digits"))
+        #expect(try await doubted.check().text.contains("7680~2025"))
     }
 }
 

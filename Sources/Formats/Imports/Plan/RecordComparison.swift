@@ -28,6 +28,9 @@ struct RecordComparison: Sendable {
 
     private typealias Values = [(FieldID, Value)]
 
+    /// Each further field that differs in a conflict doubles the digests that tell the two writers' changes apart.
+    private static let mergedFieldsMax: Int = 8
+
     var codes: CodeTable = CodeTable()
     private let dataset: DatasetDescription
     private let versions: Versions
@@ -91,6 +94,7 @@ struct RecordComparison: Sendable {
         if let message = mistake(in: row, as: kind) {
             return .rejected(Reject(line: row.line, rule: .refused, message: message))
         }
+        if kind == .conflict, let stored { values = edits(among: values, of: row, stored) }
         values = codes.withCodes(values).filter { differs($0.0, $0.1, stored) }
         // In a conflict, such a difference may be the other writer's.
         if kind == .conflict, values.contains(where: { writable.contains($0.0) }) {
@@ -135,6 +139,19 @@ struct RecordComparison: Sendable {
         return key.version(of: row.key, row.values + rest) == shown ? .outdated : .conflict
     }
 
+    /// Leaves out the values that differ because the other writer has changed them. The version shows which these are,
+    /// unless both have changed one field.
+    private func edits(among values: Values, of row: MappedRecord, _ stored: Record) -> Values {
+        guard case .own(let key) = versions, (2...Self.mergedFieldsMax).contains(values.count) else { return values }
+        for choice in 1..<(1 << values.count) - 1 {
+            let theirs = values.indices.filter { choice >> $0 & 1 == 1 }.map { values[$0] }
+            let unedited = FieldMask(theirs.map(\.0))
+            let shown = stored.fields.filter { !unedited.contains($0.id) }.map { ($0.id, $0.value) } + theirs
+            if key.version(of: row.key, shown) == row.version { return values.filter { !unedited.contains($0.0) } }
+        }
+        return values
+    }
+
     /// Why the writer must not even be offered to write a row that seems to conflict.
     private func mistake(in row: MappedRecord, as kind: RecordChange.Kind) -> String? {
         guard kind.needsChoice else { return nil }
@@ -170,6 +187,13 @@ struct RecordComparison: Sendable {
             }
         }
         guard isNew else { return nil }
+        let parts = dataset.keyParts.compactMap { part in values.first { $0.0 == part.id }?.1.text }
+        if hasVersions, !parts.isEmpty, parts.count == dataset.keyParts.count,
+            case let key = KeyJoining.joined(parts.map(KeyText.typed)), key != row.key
+        {
+            let message = "the key does not match its columns: it must be \(String(decoding: key, as: UTF8.self))"
+            return Reject(line: row.line, rule: .refused, message: message)
+        }
         let missing = dataset.schema.fields.first { field in field.required && !values.contains { $0.0 == field.id } }
         return missing.map { reject($0.id, .schema(.required), SchemaRule.required.text) }
             ?? dataset.foreseenReject(of: row)

@@ -80,6 +80,8 @@ struct ErrorPages {
                 status, words.say("You are not signed in"),
                 words.say("Sign out and sign in again. If that fails, ask the data centre to register your account.")
                     + lifetime(of: token))
+        case .forbidden where problem.number == WireError.paused.number:
+            return page(status, words.say("Sharing is paused"), words.cause(problem))
         case .notFound, .forbidden:
             return page(
                 .notFound, words.say("Page not found"),

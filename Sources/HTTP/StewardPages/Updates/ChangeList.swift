@@ -81,7 +81,12 @@ struct ChangeList: Sendable {
         let group = controls.group(
             "mine", words.say("Tick a record to write your values all the same"),
             hint: words.say("Without a tick, it stays as it is now."), controls.choices("mine", boxes))
-        let lead = Markup.warning(words.say("These records were written or deleted after you got them."))
+        var sentences = [words.say("These records were written or deleted after you got them.")]
+        if plan.count(.gone) > 0 {
+            sentences.append(
+                words.say("A missing one may have been erased at a person's request, or be outside your rights."))
+        }
+        let lead = Markup.warning(sentences.joined(separator: " "))
         return "\(heading(words.say("For you to decide"), count))\(lead)\(group)\(onlyFirst(examples.count, of: count))"
     }
 
@@ -93,6 +98,7 @@ struct ChangeList: Sendable {
             let lead = words.say(
                 "These records were changed or deleted. Your rows are as you got them, so they are not written:")
             parts.append("<p>\(lead)</p>\(keys(plan.examples(.outdated).map(\.key), of: plan.count(.outdated)))")
+            parts.append("<p>\(words.say("To change them, download the list again."))</p>")
         }
         if !newer.isEmpty {
             let lead = words.say("The file lacks these records. They may be newer than it, so they are not deleted:")

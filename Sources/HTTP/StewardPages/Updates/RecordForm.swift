@@ -98,21 +98,32 @@ struct RecordForm {
         guard key.isEmpty else { return faults }
         let parts = dataset.keyParts.map { part in Array((row.values.first { $0.0 == part.id }?.1.text ?? "").utf8) }
         row.key = parts.isEmpty ? KeyText.typed(data["key"]) : KeyJoining.joined(parts)
-        guard let cause = fault(ofKey: row.key), parts.isEmpty || faults.isEmpty else { return faults }
+        guard let cause = fault(ofKey: row.key, madeOf: parts), parts.isEmpty || faults.isEmpty else { return faults }
         return [Fault(input: parts.isEmpty ? "key" : nil, text: "\(pages.keyTitle): \(cause)")] + faults
     }
 
-    private func fault(ofKey key: [UInt8]) -> String? {
+    /// The inputs of which a new key is made.
+    private var typedKey: String {
+        ([data["key"]] + dataset.keyParts.map { data[Self.input($0)] }).joined(separator: "~")
+    }
+
+    private func fault(ofKey key: [UInt8], madeOf parts: [[UInt8]]) -> String? {
         if let failure = KeyText.failure(of: key) { return words.relayed(failure.message) }
-        let digits = dataset.importTerms?.digits.whole ?? 0
         // The same key a second time is meant.
-        guard digits > 0, key.count != digits, data["doubted"] != data["key"] else { return nil }
-        return words.say("The other records have \(digits) digits here. Correct it, or continue if it is right")
+        guard let lengths = dataset.importTerms?.digits, data["doubted"] != typedKey else { return nil }
+        func doubt(_ code: [UInt8], _ digits: Int) -> String? {
+            guard digits > 0, code.count != digits else { return nil }
+            return words.say("The other records have \(digits) digits here. Correct it, or continue if it is right")
+        }
+        for (field, (part, digits)) in zip(dataset.keyParts, zip(parts, lengths.parts)) {
+            if let text = doubt(part, digits) { return "\(field.label): \(text)" }
+        }
+        return doubt(key, lengths.whole)
     }
 
     private func page(_ faults: [Fault] = []) -> WebResponse {
         let controls = Controls(data: data, faults: faults, words: words)
-        var inputs = [Controls.hidden("page", "edit"), Controls.hidden("doubted", faults.isEmpty ? "" : data["key"])]
+        var inputs = [Controls.hidden("page", "edit"), Controls.hidden("doubted", faults.isEmpty ? "" : typedKey)]
         inputs += (["stored", "version", "back"] + fields.map(Self.original)).map { Controls.hidden($0, data[$0]) }
         if !key.isEmpty {
             inputs.append(Markup.facts([(pages.keyTitle, String(decoding: key, as: UTF8.self))]))
