@@ -59,6 +59,15 @@ struct RequestLogTests {
         #expect(first.dropFirst(59).map { "\($0.count) \($0.work)" } == ["1 0", "40 9", "1 0"])
     }
 
+    @Test func anAgencyOrASystemAloneNamesItsConsumers() async throws {
+        defer { folder.remove() }
+        let log = log()
+        for consumer in ["tax/a", "tax/b", "taxi/a"] { add(consumer, to: log) }
+        for (name, found) in [("tax", ["tax/a", "tax/b"]), ("a", ["tax/a", "taxi/a"]), ("tax/a", ["tax/a"])] {
+            #expect(try await read(log, of: name).requests.map(\.consumer).sorted() == found)
+        }
+    }
+
     @Test func twoFilesAreKeptAndReadInPages() async throws {
         defer { folder.remove() }
         let log = log(fileBytes: 3 << 20)

@@ -119,6 +119,7 @@ package struct RequestFilter {
         guard end >= request.since ?? .min, end &- line.milliseconds < request.until ?? .max else { return false }
         guard let wanted = request.consumer?.utf8 else { return true }
         let name = line.consumer.utf8
-        return wanted.elementsEqual(name) || wanted.elementsEqual(name.drop { $0 != UInt8(ascii: "/") }.dropFirst())
+        return wanted.elementsEqual(name)
+            || name.split(separator: UInt8(ascii: "/")).contains(where: wanted.elementsEqual)
     }
 }

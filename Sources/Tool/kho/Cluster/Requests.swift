@@ -70,8 +70,10 @@ struct RequestsCommand: AsyncParsableCommand {
         if trail.isEmpty {
             StandardStreams.note("a refused token is listed under its gateway, and kho-http logs what reaches no node")
         }
-        if let consumer, consumer.contains("/"), trail.isEmpty {
-            await UnknownCodes.warn(of: [("principal", consumer)]) { try await administration.call(.catalogueList, $0) }
+        if let consumer, trail.isEmpty {
+            await UnknownCodes.warn(of: [("principal", consumer)], takesHalves: true) {
+                try await administration.call(.catalogueList, $0)
+            }
         }
         for part in trail.parts {
             guard let time = part.droppedUntil else { continue }
