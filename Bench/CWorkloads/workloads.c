@@ -26,6 +26,7 @@ static const unsigned char bytes[] = {
 #embed "../Workloads/province.toml" suffix(, '\f',)
 #embed "../Workloads/put-changing-indexes.toml" suffix(, '\f',)
 #embed "../Workloads/put-keeping-indexes.toml" suffix(, '\f',)
+#embed "../Workloads/put-read-index.toml" suffix(, '\f',)
 #embed "../Workloads/put.toml" suffix(, '\f',)
 #embed "../Workloads/rolling-restart.toml" suffix(, '\f',)
 #embed "../Workloads/scan.toml" suffix(, '\f',)
