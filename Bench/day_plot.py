@@ -28,7 +28,8 @@ def draw(days: dict[str, Day]) -> str:
         )
     for milliseconds in (10**power for power in range(decades + 1)):
         parts.append(f'<path d="M{LEFT} {height(milliseconds):.0f}H{WIDTH}" stroke="#ddd"/>')
-        parts.append(text(LEFT - 6, height(milliseconds) + 4, f"{milliseconds:,} ms", "end"))
+        label = f"{milliseconds} ms" if milliseconds < 1000 else f"{milliseconds // 1000} s"
+        parts.append(text(LEFT - 6, height(milliseconds) + 4, label, "end"))
     left = float(LEFT)
     for job, count in seconds.items():
         width = JOB_WIDTH_MIN + (WIDTH - LEFT - JOB_WIDTH_MIN * len(seconds)) * count / sum(seconds.values())
