@@ -87,7 +87,9 @@ import Testing
     }
 
     private static func go(_ program: StepProgram, _ round: Int) async throws {
-        for step in try Step.all(of: "steps.jsonl", for: "\(program.name)\(round)") { try await check(program, step) }
+        for step in try Step.all(of: "steps.jsonl", for: "\(program.name)\(round)") {
+            try await check(program, step, amidKills: round > 0)
+        }
     }
 
     /// All programs do a step before any does the next, so that each meets a change with what it knew before.
@@ -106,10 +108,15 @@ import Testing
     }
 
     /// Has the program do the step; an issue is recorded unless its answer is what the step expects.
-    private static func check(_ program: StepProgram, _ step: Step) async throws {
+    private static func check(_ program: StepProgram, _ step: Step, amidKills: Bool = false) async throws {
         var line = step.line
         for (name, value) in program.saved { line = line.replacing("\"$\(name)\"", with: JSONWriter.compact(value)) }
-        let answer = try JSONReader.document(try await program.answer(to: line), file: program.name)
+        var answer = try JSONReader.document(try await program.answer(to: line), file: program.name)
+        // If a node dies with a write, the next one's refusal says nothing of the first attempt. The client must then
+        // report an unknown outcome, and only a new call shows the refusal.
+        if amidKills, step.expected?["error"] != nil, answer["error"]?.int == 5005 {
+            answer = try JSONReader.document(try await program.answer(to: line), file: program.name)
+        }
         if let difference = step.difference(answer) {
             let found = JSONWriter.compact(answer).prefix(600)
             Issue.record("\(program.name): \(line)\nanswered \(found)\n\(difference)\n\(program.messages)")
