@@ -13,6 +13,8 @@ import Testing
         var syncs: [Int: Int64] = [:]
         /// Nodes that have synced nothing for long, that take no work, and that are not heard.
         var idle: [Int] = [], unavailable: [Int] = [], silent: [Int] = []
+        /// Since when the apply lane stands still, and the nodes where it does.
+        var stuck: (since: Int64, nodes: [Int]) = (0, [])
         private var meter: SyncMeter = SyncMeter()
 
         init(of node: Int) {
@@ -22,6 +24,8 @@ import Testing
         }
 
         static func id(_ node: Int) -> NodeID { NodeID(numericCast(node)) }
+
+        private func standstill(_ node: Int) -> Int64 { stuck.nodes.contains(node) ? now - stuck.since : 0 }
 
         /// Returns whether the node was impaired at any moment.
         @discardableResult
@@ -38,12 +42,14 @@ import Testing
                 if meter.reading(at: now).pending >= syncs[node] ?? 0 { meter.end(at: now) }
                 for peer in 1...5 where now % 200 == 0 && peer != node && !silent.contains(peer) {
                     let report = VitalsReport(
-                        sentAt: now, echo: now, delay: syncs[peer] ?? 0, sync: syncs[peer] ?? 0,
+                        sentAt: now, echo: now, delay: max(syncs[peer] ?? 0, standstill(peer)), sync: syncs[peer] ?? 0,
                         syncAge: idle.contains(peer) ? now : 0, isQueryNode: peer > 3,
                         isAvailable: !unavailable.contains(peer), reachesQueryNode: true)
                     judge.hear(report, from: Self.id(peer), at: now)
                 }
-                let own = ImpairmentJudge.Own(log: meter.reading(at: now), leader: Self.id(1), isQueryNode: node > 3)
+                let own = ImpairmentJudge.Own(
+                    log: meter.reading(at: now), pendingApply: standstill(node), leader: Self.id(1),
+                    isQueryNode: node > 3)
                 judge.judge(own, in: membership, at: now)
                 wasImpaired = wasImpaired || judge.impairment != nil
             }
@@ -105,6 +111,14 @@ import Testing
         scene.silent = [1]
         scene.run(2_200)
         #expect(scene.judge.impairment?.isStalled == true)
+    }
+
+    @Test(arguments: [[4], [4, 5], [1]]) func onlyAQueryNodeThatAloneAppliesNothingStalls(_ nodes: [Int]) {
+        var scene = Scene(of: nodes[0])
+        scene.stuck = (scene.now, nodes)
+        let wasEarly = scene.run(3_000)
+        scene.run(1_200)
+        #expect(!wasEarly && scene.judge.impairment?.isStalled == (nodes == [4] ? true : nil))
     }
 
     @Test func aVoterIsImpairedOnlyIfItReachesNoQueryNode() {

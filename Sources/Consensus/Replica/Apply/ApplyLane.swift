@@ -109,6 +109,8 @@ final class ApplyLane: LaneWork {
     }
 
     func take(_ items: [Item]) -> LanePause {
+        context.applySteps.add(1, ordering: .relaxed)
+        defer { context.applySteps.add(1, ordering: .relaxed) }
         imports.value.endIfOver(host)
         do throws(StoreError) { try carryOut(items) } catch {
             end()
@@ -304,6 +306,7 @@ final class ApplyLane: LaneWork {
     private typealias Applied = (entries: [LogEntry], outcomes: [CommandOutcome?])
 
     private func stage() throws(StoreError) -> Applied {
+        context.applySteps.add(2, ordering: .relaxed)
         var entries: [LogEntry] = []
         swap(&entries, &unseen.value.unapplied)
         unseen.value.unappliedOperations = 0

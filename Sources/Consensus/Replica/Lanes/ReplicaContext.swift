@@ -19,6 +19,8 @@ final class ReplicaContext: Sendable {
     let hasReaders: Atomic<Bool> = Atomic(false)
     /// When the checkpoint in progress last returned from the disk, by `nowMilliseconds`.
     let checkpointMovedAt: Mutex<Int64?> = Mutex(nil)
+    /// Rises with each step of the apply lane, and is odd while that works. A count spares the lane the clock.
+    let applySteps: Atomic<UInt64> = Atomic(0)
     private let failed: @Sendable (ReplicaFailure) -> Void
     private let hasFailed = Atomic(false)
     private let waitingForSpace = Mutex(Shortages())

@@ -13,9 +13,14 @@ struct ImpairmentJudge {
         var disclosures: SyncMeter.Reading = SyncMeter.Reading()
         /// The times for which the process stood still.
         var pauses: SyncMeter.Reading = SyncMeter.Reading()
+        /// The age of the apply lane's step in progress.
+        var pendingApply: Int64 = 0
         /// The last leader that it knew.
         var leader: NodeID = .none
         var isQueryNode: Bool = false
+
+        /// What applying adds to a request. Nobody waits for a voter's state.
+        var applyDelay: Int64 { isQueryNode ? pendingApply : 0 }
     }
 
     /// A clearly better member has at most this part of the delay.
@@ -73,7 +78,8 @@ struct ImpairmentJudge {
         else { return }
         confirmedAt = now
         replacement = best.id
-        let isStalled = own.isQueryNode && max(own.log.lasting, links) >= Limits.stalledNodeMilliseconds
+        let standstill = max(own.log.lasting, links, own.applyDelay)
+        let isStalled = own.isQueryNode && standstill >= Limits.stalledNodeMilliseconds
         impairment = Impairment(slowness: slowness, isReplaceable: true, isStalled: isStalled)
     }
 
@@ -81,7 +87,7 @@ struct ImpairmentJudge {
     func report(_ own: Own, in membership: Membership, at now: Int64) -> VitalsReport {
         let links = linkDelay(own, in: membership, at: now, \.latestRoundTrip)
         return VitalsReport(
-            sentAt: now, delay: max(own.log.latest, own.disclosures.latest, own.pauses.latest, links),
+            sentAt: now, delay: max(own.log.latest, own.disclosures.latest, own.pauses.latest, own.applyDelay, links),
             sync: own.log.latest, troubleAge: troubleSince.map { now - $0 }, isQueryNode: own.isQueryNode,
             reachesQueryNode: queryNodes(at: now).contains { now - $0.reachedSince >= Self.dialMilliseconds })
     }
@@ -96,6 +102,7 @@ struct ImpairmentJudge {
         var all = [
             Slowness(own.log), Slowness(own.disclosures), Slowness(cause: .links, milliseconds: links),
             Slowness(cause: .pauses, milliseconds: own.pauses.lasting, age: own.pauses.age),
+            Slowness(cause: .pendingApply, milliseconds: own.applyDelay),
         ]
         if !own.isQueryNode, now - startedAt >= Self.dialMilliseconds, queryNodes(at: now).isEmpty,
             peers.contains(where: { membership.isVoter($0.id) && $0.isFresh(at: now) && $0.report.reachesQueryNode })

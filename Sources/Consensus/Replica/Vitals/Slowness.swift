@@ -1,9 +1,13 @@
+import Core
+
 /// What delays a node.
 package struct Slowness: Equatable, Sendable, CustomStringConvertible {
     /// The part that is slow.
     package enum Cause: Sendable {
         /// A sync that has not ended, or syncs that end late.
         case pendingSync, syncs
+        /// A step of applying the log that has not ended.
+        case pendingApply
         /// Round trips: a query node's to the leader, or a voter's to a majority and to a query node.
         case links
         /// The process stands still again and again.
@@ -25,6 +29,8 @@ package struct Slowness: Equatable, Sendable, CustomStringConvertible {
         case .pendingSync, .syncs: milliseconds >= 40
         case .links, .noQueryNode: milliseconds >= 80
         case .pauses: milliseconds >= 200
+        // A large transaction takes a second on a sound node.
+        case .pendingApply: milliseconds >= Limits.hungSyncMilliseconds
         }
     }
 
@@ -33,6 +39,7 @@ package struct Slowness: Equatable, Sendable, CustomStringConvertible {
         let time = milliseconds < 2_000 ? "\(milliseconds) ms" : "\(milliseconds / 1_000) s"
         return switch cause {
         case .pendingSync: "a sync has lasted \(time)"
+        case .pendingApply: "applying the log has stood still for \(time)"
         case .syncs: "its syncs take \(time)"
         case .links: "its round trips take \(time)"
         case .pauses: "it stands still for \(time) at a time"

@@ -12,8 +12,8 @@ struct VitalsMonitor {
     private static let stutterMilliseconds: Int64 = 3_000
     /// A query node asks for leases until so long after its last read.
     private static let leaseInterestMilliseconds: Int64 = 10_000
-    /// A checkpoint may sync a gigabyte at once.
-    private static let hungCheckpointMilliseconds: Int64 = 30_000
+    /// A checkpoint may sync a gigabyte at once, and applying may wait for that.
+    private static let hungStateMilliseconds: Int64 = 30_000
     /// Syncs that are so slow are too few for `RecentSyncs`.
     private static let slowSyncMilliseconds: Int64 = 500
 
@@ -22,6 +22,8 @@ struct VitalsMonitor {
     private var own: ImpairmentJudge.Own = ImpairmentJudge.Own()
     private var log: SyncMeter = SyncMeter()
     private var pauses: SyncMeter = SyncMeter()
+    /// The apply lane's count of steps at the last tick.
+    private var applySteps: UInt64 = 0
     /// The appends that need a sync and are not durable, ascending.
     private var unsynced: [AppendNumber] = []
     private var handovers: GrowingPause = GrowingPause(millisecondsMax: 300_000)
@@ -52,8 +54,11 @@ struct VitalsMonitor {
             $0.milliseconds >= ($0.cause == .syncs ? Self.slowSyncMilliseconds : Limits.hungSyncMilliseconds)
         }
         let checkpoint = context.checkpointMovedAt.withLock { $0 }.map { context.nowMilliseconds - $0 } ?? 0
-        guard logs.isEmpty, checkpoint >= Self.hungCheckpointMilliseconds else { return logs.first }
-        return Slowness(cause: .pendingSync, milliseconds: checkpoint)
+        let state = [
+            Slowness(cause: .pendingSync, milliseconds: checkpoint),
+            Slowness(cause: .pendingApply, milliseconds: own.pendingApply),
+        ]
+        return logs.first ?? state.first { $0.milliseconds >= Self.hungStateMilliseconds }
     }
 
     func roundTripMilliseconds(to node: NodeID) -> UInt64 { UInt64(judge.peer(node)?.lastingRoundTrip ?? 0) }
@@ -136,6 +141,10 @@ struct VitalsMonitor {
             pauses = SyncMeter()
         }
         own.pauses = pauses.reading(at: now)
+        // By ticks, so that a pause of the whole process does not count.
+        let steps = context.applySteps.load(ordering: .relaxed)
+        let standsStill = exchange(&applySteps, with: steps) == steps && steps % 2 == 1
+        own.pendingApply = standsStill ? own.pendingApply + Int64(context.options.tickMilliseconds) : 0
         // A log that waits for space has an alarm and a remedy of its own.
         own.log = context.shortages.log == nil ? log.reading(at: now) : SyncMeter.Reading()
     }
