@@ -156,15 +156,17 @@ package final class TestArchive {
     // MARK: The archive
 
     /// Backs up the present state. Returns the file's path.
+    ///
+    /// - Parameter alter: replaces the snapshot's chunks.
     @discardableResult
-    package func backUp(as fileName: String? = nil) throws -> String {
+    package func backUp(as fileName: String? = nil, alter: ([UInt8]) -> [UInt8] = { $0 }) throws -> String {
         let image: SnapshotSource = try store.exportSnapshot()
         var writer: BackupWriter = .init(
             BackupDescription(
                 cluster: cluster, clusterName: name, node: "n1", version: Version.current, time: now,
                 snapshot: image.header.encoded()), key: key)
         var bytes: [UInt8] = writer.beginning()
-        while let chunk = try image.nextChunk() { bytes += writer.bytes(for: chunk) }
+        while let chunk = try image.nextChunk() { bytes += writer.bytes(for: alter(chunk)) }
         let path: String = folder + "/" + (fileName ?? "\(cluster)-\(last)-verified.kho")
         try FileAccess.replace(path, bytes + writer.end())
         return path
