@@ -111,6 +111,9 @@ import Testing
         try office.cluster.command(["agreement", "pause", "nghi", "--urgent", "--until", "2099-01-01", "--reason", "r"])
         let page = try await check.press("commit")
         #expect(page.status == 403 && page.text.contains("Sharing is paused"), "\(page.text)")
+        try office.cluster.command(["agreement", "suspend", "nghi"])
+        let later = try await check.press("commit")
+        #expect(later.status == 403 && later.text.contains("dataset is suspended"), "\(later.text)")
     }
 
     @Test func aWholeListCountsItsScanAgainstTheLimitBeforehand() async throws {

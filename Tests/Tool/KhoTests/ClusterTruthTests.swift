@@ -84,6 +84,7 @@ import Testing
             failed(look(leader(hearing: [2, 3], ["alarms": ["LOW_SPACE"]]), node(), node())) == ["alarms", "space"])
         let low = look(leader(hearing: [2, 3]), node(), node(["alarms": ["LOW_SPACE"]]))
         #expect(low.space.finding == "writes are refused: s3 is low on space (kho help KHO-5006)")
+        #expect(low.statusReport.heading?.contains("LOW SPACE: s3") == true)
         let copied = look(leader(hearing: [2], ["copiedMembers": [3]]), node(), node(["leader": 0]))
         #expect(copied.membership.finding.hasPrefix("s3 is refused because its data directory was copied"))
         #expect(copied.statusReport.body["nodes"]?.array?[2]["state"] == "refused" && !copied.isUnsettled)

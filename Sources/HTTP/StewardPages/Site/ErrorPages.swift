@@ -82,6 +82,8 @@ struct ErrorPages {
                     + lifetime(of: token))
         case .forbidden where problem.number == WireError.paused.number:
             return page(status, words.say("Sharing is paused"), words.cause(problem))
+        case .forbidden where problem.isLapse:
+            return page(status, words.say("The agreement is not in force"), words.cause(problem))
         case .notFound, .forbidden:
             return page(
                 .notFound, words.say("Page not found"),

@@ -76,7 +76,10 @@ struct UpdatePages: Sendable {
                 "others", words.say("What about records that are not in the file?"),
                 controls.choices("others", choices, type: "radio")),
         ]
-        if !mayMirror { inputs.removeLast() }
+        if !mayMirror {
+            let kept = words.say("Records that are not in the file stay. Deleting a row in Excel deletes nothing here.")
+            inputs[1] = "<p>\(kept)</p>"
+        }
         let download = words.say("Download the current records, to edit them in Excel")
         let offer: HTML =
             dataset.actions.contains(.scan) ? "<p><a href=\"\(link("records.xlsx"))\">\(download)</a></p>" : ""

@@ -24,6 +24,7 @@ extension ClusterStatus {
             ?? (commits ? "tolerates \(Self.counted(tolerated, "failure"))" : hasQuorum ? "NO LEADER: \(answering)" : "NO QUORUM: \(answering)\(newest)")
         let objection = sightings.objection.map { ([$0.message] + $0.details).map { "\n\($0)" }.joined() } ?? ""
         let refused = nodes.compactMap { node in levelFinding(of: node).map { "\n\(node.name) is refused (\($0))" } }.joined()
+        let full = lowOnSpace.isEmpty ? "" : "  LOW SPACE: \(lowOnSpace.joined(separator: ", "))"
         let size = ([Self.counted(voters.count, "voter")] + (learners > 0 ? [Self.counted(learners, "learner")] : []) + [Self.counted(queries, "query node")])
             .joined(separator: ", ")
         return Report(
@@ -34,7 +35,7 @@ extension ClusterStatus {
                 .init("APPLIED", "appliedIndex", .count), .init("LAG", "lag", .count), .init("SYNC p99", "syncMilliseconds99", .milliseconds),
                 .init("DATA", "dataBytes", .bytes),
             ] + loadColumns(isWatched: before != nil) + [.init("ALARMS", "alarmText", .words)],
-            heading: "Cluster \(clusterName)  \(clusterID.prefix(4))…  \(size)  \(tolerance)" + (levelText.map { "  \($0)" } ?? "") + objection + refused,
+            heading: "Cluster \(clusterName)  \(clusterID.prefix(4))…  \(size)  \(tolerance)\(full)" + (levelText.map { "  \($0)" } ?? "") + objection + refused,
             emphasis: { member, value in
                 switch (member, value.string) {
                 case ("state", "healthy"?): .good
