@@ -97,7 +97,11 @@ import Testing
         let lists = try programs.map { try Step.all(of: "changes.jsonl", for: $0.name) }
         for (place, step) in lists[0].enumerated() {
             if let event = step.event {
-                try repository.perform(event)
+                if let cause = event["logged"]?.string, let each = event["times"]?.int {
+                    try await repository.awaitRefusals(Int(each) * programs.count, because: cause)
+                } else {
+                    try repository.perform(event)
+                }
                 continue
             }
             let running = zip(programs, lists).map { program, steps in

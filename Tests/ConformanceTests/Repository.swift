@@ -153,6 +153,17 @@ struct ConformanceFailure: Error, CustomStringConvertible {
         try cluster.commandWhenReady(["cluster", "health"], withinMilliseconds: 60_000)
     }
 
+    /// Waits until the nodes list exactly so many refusals with this cause.
+    func awaitRefusals(_ count: Int, because cause: String) async throws {
+        var listed = ""
+        for _ in 0..<100 {
+            listed = try cluster.run(["requests", "-o", "csv"]).output
+            if listed.split(whereSeparator: \.isNewline).count(where: { $0.contains(cause) }) == count { return }
+            try await Task.sleep(for: .milliseconds(200))
+        }
+        throw ConformanceFailure("not \(count) times \"\(cause)\" in\n\(listed.suffix(3_000))")
+    }
+
     /// Does a step of the runner.
     func perform(_ event: Document) throws {
         func words(_ name: String) -> [String] { (event[name]?.array ?? []).compactMap(\.string) }

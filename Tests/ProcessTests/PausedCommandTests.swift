@@ -43,5 +43,9 @@ extension ProcessTests {
         // Without a right to read, an import would write whole records, and clear `a`.
         try await agree("-rest", ["write"], ["a", "b"])
         try await expectPause("import", "-f", file)
+        try await wait(for: "a line of each refusal", seconds: 30) {
+            let lines = try await world.run(["requests", "-o", "csv"]).output.split(whereSeparator: \.isNewline)
+            return lines.count { $0.contains(code) && $0.contains("KHO-2005") } >= 6
+        }
     }
 }

@@ -363,6 +363,8 @@ class KhoError(Exception):
 
     _number = 1008
     _near = ""
+    #: The dataset's code and the field that its description lacks, if that is the cause.
+    _missing = ("", "")
 
     def __str__(self) -> str:
         text = f"KHO-{self.number} {self.args[0]}"
@@ -2040,7 +2042,9 @@ class _Known:
                     return paused
                 raise Denied(f"sharing is paused: until {until}", 2005)
             code, names = self.dataset.code, ", ".join(self.fields)
-            raise Invalid(f"{code} has no field {name!r} that the caller sees; it has {names}")
+            error = Invalid(f"{code} has no field {name!r} that the caller sees; it has {names}")
+            error._missing = code, str(name)
+            raise error
         return self.fields[name]
 
     def numbers(self, wanted: list[str] | None) -> list[int] | None:
@@ -2083,8 +2087,8 @@ class _Reading:
         while True:
             try:
                 answer, info = asking(self.known)
-            except (Denied, Invalid):
-                if not self.has_changed():
+            except (Denied, Invalid) as error:
+                if not self.has_changed(error):
                     raise
             else:
                 # A pause, a term or a lost history changes the fields without another policy index.
@@ -2098,9 +2102,9 @@ class _Reading:
         # A pause begins and ends without another policy index.
         return (info.policy == self.known.policy and not self.known.dataset.has_pause) or not self.has_changed()
 
-    def has_changed(self) -> bool:
+    def has_changed(self, refusal: KhoError | None = None) -> bool:
         """Describes the dataset again."""
-        old, self.known = self.known, self._describe()
+        old, self.known = self.known, self._describe(refusal)
         return not self.known.is_like(old)
 
 
@@ -2408,7 +2412,7 @@ class Caller:
                     batch = stream.next(body)
                     nothing = reading.known.blank(wanted)
                 except (Denied, Invalid) as error:
-                    if not (reading.has_changed() or error.number == _INVALID_TOKEN and token):
+                    if not (reading.has_changed(error) or error.number == _INVALID_TOKEN and token):
                         error._cite(where)
                         raise
                     batch = None
@@ -2562,7 +2566,7 @@ class Caller:
                 elif not isinstance(error, (Denied, Invalid)):
                     raise
                 # Nothing was written: after a lost attempt only a final refusal is not `OutcomeUnknown`.
-                old, seen = seen, {code: self._newest(code, None, attempt) for code in codes}
+                old, seen = seen, {code: self._newest(code, None, attempt, error) for code in codes}
                 if not is_outdated and all(seen[code].is_like(old[code]) for code in codes):
                     raise
 
@@ -2689,12 +2693,16 @@ class Caller:
 
     # Datasets
 
-    def _describe(self, code: str, max_age: float | None, attempt: _Attempt) -> _Known | str:
-        """The dataset as the caller sees it, or why it sees none."""
+    def _describe(
+        self, code: str, max_age: float | None, attempt: _Attempt, refusal: KhoError | None = None
+    ) -> _Known | str:
+        """The dataset as the caller sees it, or why it sees none. The node logs a refusal for an unknown field."""
         name = _utf8(code, 200, "a dataset's code")
         if not name:
             raise Invalid("a dataset's code has at least one byte")
         body = _preamble(0, max_age, None, self._context) + _bytes16(name) + bytes(4)
+        if refusal is not None and refusal._missing[0] == code:
+            body += bytes(2) + _bytes16(refusal._missing[1].encode(errors="replace")[:200])
         answer = self._ask(_DESCRIBE, body, _DESCRIPTION, attempt)
         info, datasets, _ = _decoded(_description, answer)
         principal = self._bound(attempt).principal
@@ -2716,8 +2724,8 @@ class Caller:
             code, max_age, attempt
         )
 
-    def _newest(self, code: str, max_age: float | None, attempt: _Attempt) -> _Known:
-        known = self._describe(code, max_age, attempt)
+    def _newest(self, code: str, max_age: float | None, attempt: _Attempt, refusal: KhoError | None = None) -> _Known:
+        known = self._describe(code, max_age, attempt, refusal)
         if isinstance(known, str):
             raise Denied(f"the caller has no right to do this: {known}")
         return known

@@ -19,13 +19,29 @@ final class ImportTarget: Sendable {
     /// The newest description. Throws `CATALOGUE_CHANGED` if the records have a value for a field that has changed.
     func description(for records: ArraySlice<MappedRecord>) throws(KhoError) -> DatasetDescription {
         let dataset = newest.withLock { $0 }
-        guard dataset.describedAt != first.describedAt else { return dataset }
-        for field in first.schemaWithPausedFields.fields where !isUnchanged(field, in: dataset.schema) {
-            guard records.contains(where: { $0.values.contains { $0.0 == field.id } }) else { continue }
-            if let pause = dataset.pause(ofField: field.name) { throw .node(pause) }
-            throw Self.stop("field \(field.name) was renamed, changed or removed during the import")
+        guard let field = changedField(of: records, in: dataset) else { return dataset }
+        if let pause = dataset.pause(ofField: field.name) { throw .node(pause) }
+        throw Self.stop("field \(field.name) was renamed, changed or removed during the import")
+    }
+
+    /// The same, and a node logs a refusal.
+    func description(
+        for records: ArraySlice<MappedRecord>, by client: KhoClient
+    ) async throws(KhoError) -> DatasetDescription {
+        do throws(KhoError) { return try description(for: records) } catch {
+            let field = changedField(of: records, in: newest.withLock { $0 })
+            await client.report(field.map { MissingRight(field: $0.name) }, in: first.code)
+            throw error
         }
-        return dataset
+    }
+
+    private func changedField(
+        of records: ArraySlice<MappedRecord>, in dataset: DatasetDescription
+    ) -> FieldDefinition? {
+        guard dataset.describedAt != first.describedAt else { return nil }
+        return first.schemaWithPausedFields.fields.first { field in
+            !isUnchanged(field, in: dataset.schema) && records.contains { $0.values.contains { $0.0 == field.id } }
+        }
     }
 
     /// Describes the dataset again after a node has refused `outdated`, unless another batch has done so.

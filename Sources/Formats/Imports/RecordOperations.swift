@@ -73,6 +73,7 @@ struct RecordOperations: Sendable {
     /// - Parameter fields: nil for all.
     func records(_ keys: [[UInt8]], fields: [FieldID]?) async throws(KhoError) -> [Record?] {
         if dataset.actions.isDisjoint(with: [.get, .scan]), let pause = dataset.pause(of: [.get, .scan]) {
+            await client.report(MissingRight([.get, .scan]), in: dataset.code, context: options.context)
             throw .node(pause)
         }
         let options = ReadOptions(fields: fields, context: options.context, deadline: options.deadline)

@@ -11,6 +11,8 @@ package struct Describe: WireMessage {
     package var after: DatasetID
     /// Asks for the one dataset's `ImportTerms`, by a further byte 1. Nodes up to release 0.6.0 ignore it.
     package var isForImport: Bool = false
+    /// Why the client has refused a call by its description of the one dataset.
+    package var missing: MissingRight?
 
     package init(preamble: RequestPreamble, code: String = "", after: DatasetID = DatasetID(0)) {
         self.preamble = preamble
@@ -24,7 +26,8 @@ package struct Describe: WireMessage {
         preamble.encode(into: &out)
         out.write16(code)
         out.write(after.rawValue)
-        if isForImport { out.write(true) }
+        if isForImport || missing != nil { out.write(isForImport) }
+        missing?.encode(into: &out)
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
@@ -32,6 +35,7 @@ package struct Describe: WireMessage {
         code = try reader.readString16(max: Limits.nameBytes)
         after = DatasetID(try reader.readUInt32())
         if !reader.isAtEnd { isForImport = try reader.readUInt8() == 1 }
+        if !reader.isAtEnd { missing = try MissingRight(from: &reader) }
     }
 }
 

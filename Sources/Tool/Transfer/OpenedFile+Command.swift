@@ -23,7 +23,10 @@ extension OpenedFile {
             ) {
                 state.progress.line > 0 ? CodeDigits() : await CodeDigits(of: dataset, by: client)
             }
-        } catch { throw CommandError(error, file: path) }
+        } catch {
+            await client.report(error.unknownField.map(MissingRight.init(field:)), in: dataset.code)
+            throw CommandError(error, file: path)
+        }
     }
 
     /// Tells a person how the file is read, if that is not as an own export.

@@ -59,9 +59,17 @@ import Testing
             #expect(try await served.get(base + path + "ill", as: clerk)["detail"] == "until 2099-01-01T17:00:00Z")
             #expect(try await served.get(base + path + "poor", as: clerk).status == 400)
         }
-        try await until("the node lists the four refusals") {
-            let sums = try served.cluster.run(["requests", "--sum", "--consumer", "tax/clerk", "-o", "csv"])
-            return sums.output.contains(/,4,\d+,KHO-2005/)
+        let hidden = try await served.send(
+            base + "records/a", as: clerk, method: "PATCH", body: #"{"fields":{"poor":true}}"#)
+        #expect(try await hidden.answer().status == 400)
+        #expect(try await served.get(base + "records/a?fields=CANARY", as: clerk).status == 400)
+        let upload = try await served.send(
+            base + "files", as: clerk, method: "POST", type: "application/octet-stream", body: "key,name\na,b\n")
+        #expect(try await upload.answer()["code"] == "KHO-2005")
+        try await until("the node lists the refusals") {
+            let sums = try served.cluster.run(["requests", "--sum", "--consumer", "tax/clerk", "-o", "csv"]).output
+            return sums.contains(/,5,\d+,KHO-2005/) && sums.contains(/,5,\d+,KHO-3005,.* may not see the field poor/)
+                && sums.contains(/,1,\d+,KHO-3005,.* that the dataset lacks/) && !sums.contains("CANARY")
         }
         #expect(try await served.get(base + "records?where=ill%3Dtrue", as: clerk)["code"] == "KHO-2005")
         let patch = try await served.send(

@@ -42,6 +42,7 @@ extension FileRecords {
             let target: Reading.Target = name == "'" + names.keyName ? .key : names.exactTarget(of: name)
             guard target != .unknown else {
                 throw FileRefusal("the dataset has no field \"\(name)\"\(names.hint(name))", line: header.line)
+                    .lacking(field: name)
             }
             columns.append(.init(name, target))
         }

@@ -113,7 +113,8 @@ struct ReadingDecision {
         if let several = survey.unknownColumns { throw several }
         throw FileRefusal(
             "the dataset has no field \"\(name)\"\(survey.hint(name))", column: name,
-            remedy: survey.requiredFieldAdvice(unknown: [name]) ?? "\(option: "ignore", name) leaves the column out")
+            remedy: survey.requiredFieldAdvice(unknown: [name]) ?? "\(option: "ignore", name) leaves the column out"
+        ).lacking(field: name)
     }
 
     // MARK: What is said

@@ -335,7 +335,8 @@ extension Survey {
         let meant = unknown.lazy.map(hint).first { !$0.isEmpty } ?? ""
         return FileRefusal(
             "the dataset has none of the fields \(listed)\(meant)",
-            remedy: requiredFieldAdvice(unknown: unknown) ?? "\(options: ignoring(unknown)) leaves the columns out")
+            remedy: requiredFieldAdvice(unknown: unknown) ?? "\(options: ignoring(unknown)) leaves the columns out"
+        ).lacking(field: unknown[0])
     }
 
     private func ignoring(_ columns: [String]) -> [OptionText] { columns.map { "\(option: "ignore", $0)" } }

@@ -10,12 +10,21 @@ package struct FileRefusal: Error, Equatable, Sendable {
     package var remedy: OptionText?
     /// What the system refused, if that is the cause.
     package var cause: FileError?
+    /// A column that names no field, if that is the cause.
+    package var unknownField: String?
 
     package init(_ message: String, column: String? = nil, line: Int = 0, remedy: OptionText? = nil) {
         self.column = column
         self.line = line
         self.message = message
         self.remedy = remedy
+    }
+
+    /// The same refusal, caused by a column of this name that names no field.
+    package func lacking(field name: String) -> FileRefusal {
+        var refusal = self
+        refusal.unknownField = name
+        return refusal
     }
 
     package init(_ cause: FileError) {

@@ -38,6 +38,21 @@ package struct Problem: Error, Equatable, Sendable {
     package var closes = false
     /// The first id of the disclosure log that the request has caused all the same; 0 without one.
     package var disclosure: UInt64 = 0
+    /// What the caller's description of a dataset lacks, if that is the cause. No node has seen such a request.
+    var lack: Lack?
+
+    struct Lack: Equatable, Sendable {
+        /// The dataset's code.
+        let dataset: String
+        let missing: MissingRight
+    }
+
+    /// The same problem, caused by what the view lacks.
+    func lacking(_ missing: MissingRight, in view: DatasetView) -> Problem {
+        var problem = self
+        problem.lack = Lack(dataset: view.description.code, missing: missing)
+        return problem
+    }
 
     /// The problem after a read with this id.
     func disclosing(_ id: UInt64) -> Problem {

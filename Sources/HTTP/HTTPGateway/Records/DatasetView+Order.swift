@@ -10,6 +10,7 @@ extension DatasetView {
         let name = WrittenOrder(order).name
         guard description.schemaWithPausedFields.field(named: name) == nil, name != keyColumn else { return }
         throw Problem(.invalidCondition, detail: "order: \(unknown(field: name)); \(Self.orderForm)")
+            .lacking(MissingRight(field: name), in: self)
     }
 
     private var keyColumn: String { KeyColumn.name(description.keyName, beside: description.schemaWithPausedFields) }
@@ -31,6 +32,7 @@ extension DatasetView {
         guard let field = description.schema.field(named: name) else {
             guard description.pause(ofField: name) == nil else { return }
             throw Problem(.invalidCondition, detail: "by: \(unknown(field: name))")
+                .lacking(MissingRight(field: name), in: self)
         }
         guard !description.groupFields.contains(field) else { return }
         let names = description.groupFields.map(\.name).joined(separator: ", ")

@@ -22,7 +22,7 @@ enum FieldValues {
             guard let field = schema.field(named: member.name) else {
                 var problem = Problem(.schemaViolation, detail: view.unknown(field: member.name))
                 problem.rule = SchemaRule.unknownField.text
-                throw problem
+                throw problem.lacking(MissingRight(field: member.name), in: view)
             }
             var given: Document = member.value
             if field.kind == .decimal, case .double = given, let sent = digits()?[member.name]?.string,

@@ -38,7 +38,7 @@ package final class DatasetView: Sendable {
         for name in list {
             guard let field = description.schemaWithPausedFields.field(named: name) else {
                 if name.utf8.elementsEqual(description.keyName.utf8) { continue }
-                throw .invalid("fields: \(unknown(field: name))")
+                throw Problem.invalid("fields: \(unknown(field: name))").lacking(MissingRight(field: name), in: self)
             }
             all.append(field.id)
         }

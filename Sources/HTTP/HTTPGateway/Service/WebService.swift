@@ -76,6 +76,9 @@ package final class WebService: Responder {
                 decorate(&response, mayBeKept: isForAll && method == .GET && route.mayBeKept)
                 return response
             } catch {
+                if let lack = error.lack, caller.kind == .token {
+                    await caller.client.report(lack.missing, in: lack.dataset, context: try? request.context())
+                }
                 var response = refuse(await blamed(ignoresToken ? IgnoredToken.explained(error) : error))
                 if caller.knows(route.dataset) || error.isLapse { response.note.dataset = route.dataset }
                 response.note.principal = caller.principal

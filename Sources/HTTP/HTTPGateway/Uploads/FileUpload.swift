@@ -47,7 +47,11 @@ package struct FileUpload: Sendable {
         // Hours may have passed since the caller was identified.
         do throws(KhoError) { try await caller.confirm() } catch { throw problem(.client(error), written: 0) }
         let input: OpenedFile
-        do throws(FileRefusal) { input = try await open(file) } catch { throw Problem(error, written: 0) }
+        do throws(FileRefusal) { input = try await open(file) } catch {
+            let missing = error.unknownField.map(MissingRight.init(field:))
+            await caller.client.report(missing, in: view.description.code, context: context)
+            throw Problem(error, written: 0)
+        }
         var options = options
         do throws(KhoError) { try input.prepare(&options, for: view.description) } catch {
             throw problem(.client(error), written: 0)

@@ -17,8 +17,10 @@ extension WebService {
         let context = try request.context()
         // Names of fields mean what they mean now. The token's expiry counts here, and no more from here on.
         let view = try await caller.viewForImport(code)
-        if let pause = view.description.pause(of: .write) { throw caller.problem(.node(pause)) }
-        guard view.description.actions.contains(.write) else { throw Problem(.denied) }
+        let pause = view.description.pause(of: .write)
+        guard pause == nil, view.description.actions.contains(.write) else {
+            throw (pause.map { caller.problem(.node($0)) } ?? Problem(.denied)).lacking(MissingRight(.write), in: view)
+        }
         guard let body = request.incoming else { throw Problem(.internal) }
         let permit = try caller.load.file()
         defer { withExtendedLifetime(permit) {} }

@@ -35,11 +35,16 @@ extension KhoClient {
     }
 
     /// Describes the dataset again. Throws `DENIED` with its code if the caller sees no such dataset.
+    ///
+    /// - Parameter missing: what the kept description lacks for the call of this context.
     func renewedDescription(
-        _ code: String, _ consistency: Consistency, by end: MonotonicTime
+        _ code: String, _ consistency: Consistency, by end: MonotonicTime, missing: MissingRight? = nil,
+        context: RequestContext = RequestContext()
     ) async throws(KhoError) -> DatasetDescription {
         let key = try await descriptionKey(code, by: end)
-        let answer = try await lookUp(code: code, consistency: consistency, deadline: end.timeLeft)
+        let answer = try await lookUp(
+            code: code, consistency: consistency, deadline: end.timeLeft, missing: missing,
+            context: missing == nil ? RequestContext() : context)
         let found = answer.datasets.first
         // The catalogue may have given the token to another principal meanwhile.
         if try await descriptionKey(code, by: end) == key { keptDescriptions[key] = found }
@@ -96,6 +101,9 @@ extension DatasetDescription {
         guard !pausedRights.isEmpty else { return nil }
         return names?.lazy.filter { schema.field(named: $0) == nil }.compactMap(pause(ofField:)).first
     }
+
+    /// The first of these fields for which `definition(of:)` throws.
+    func missing(among names: [String]?) -> MissingRight? { MissingRight(among: names, in: schemaWithPausedFields) }
 
     /// The fields of these names; nil for all.
     func definitions(of names: [String]?) throws(KhoError) -> [FieldDefinition] {

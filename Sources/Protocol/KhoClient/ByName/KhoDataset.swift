@@ -19,7 +19,7 @@ public struct KhoDataset: Sendable {
     /// that the caller sees.
     public func get(_ key: String, fields: [String]? = nil) async throws(KhoError) -> KhoRecord? {
         let end = client.deadline(deadline)
-        return try await read(by: end) { known throws(KhoError) in
+        return try await read(by: end, naming: fields) { known throws(KhoError) in
             let columns = try known.definitions(of: fields)
             let options = readOptions(fields == nil ? nil : columns, end.timeLeft)
             let reply = try await client.get(key.composedBytes, from: known.id, options)
@@ -35,7 +35,7 @@ public struct KhoDataset: Sendable {
         var records: [KhoRecord?] = []
         while records.count < keys.count {
             let part = keys[records.count...].prefix(Limits.multigetKeys).map(\.composedBytes)
-            let found: [KhoRecord?] = try await read(by: end) { known throws(KhoError) in
+            let found: [KhoRecord?] = try await read(by: end, naming: fields) { known throws(KhoError) in
                 let columns = try known.definitions(of: fields)
                 let options = readOptions(fields == nil ? nil : columns, end.timeLeft)
                 let reply = try await client.recordsBytes(part, from: known.id, options)
@@ -96,7 +96,8 @@ public struct KhoDataset: Sendable {
     ///
     /// - Parameter end: nil gives each description a deadline of its own.
     func read<Found: Sendable>(
-        by end: MonotonicTime?, describesAgainIf isDoubtful: (Found) -> Bool = { _ in false },
+        by end: MonotonicTime?, naming fields: [String]? = nil,
+        describesAgainIf isDoubtful: (Found) -> Bool = { _ in false },
         _ ask: (DatasetDescription) async throws(KhoError) -> KhoReply<Found>
     ) async throws(KhoError) -> Found {
         var known = try await client.keptDescription(code, consistency, by: end ?? client.deadline(deadline))
@@ -110,7 +111,9 @@ public struct KhoDataset: Sendable {
                 guard error.mayComeFromOldNames else { throw error }
                 outcome = .failure(error)
             }
-            let newer = try await client.renewedDescription(code, consistency, by: end ?? client.deadline(deadline))
+            let newer = try await client.renewedDescription(
+                code, consistency, by: end ?? client.deadline(deadline), missing: known.missing(among: fields),
+                context: context)
             if newer.isLike(known) { return try outcome.get() }
             known = newer
         }

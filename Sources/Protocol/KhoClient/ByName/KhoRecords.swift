@@ -88,7 +88,9 @@ public struct KhoRecords: AsyncSequence, Sendable {
                 outcome = .failure(error)
             }
             if !isCurrent {
-                let newer = try await dataset.client.renewedDescription(dataset.code, dataset.consistency, by: end)
+                let newer = try await dataset.client.renewedDescription(
+                    dataset.code, dataset.consistency, by: end, missing: old.missing(among: scan.fields),
+                    context: dataset.context)
                 if needsToken, !newer.isLike(old) { throw .orderedScanEnded }
                 known = newer
                 guard newer.isLike(old) else { return }

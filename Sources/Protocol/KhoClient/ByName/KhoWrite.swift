@@ -123,7 +123,12 @@ extension KhoClient {
             if refusal.isCatalogueChanged { try await attempt.waitOrThrow(.timedOut) }
             let old = known
             known = []
-            for code in codes { known.append(try await renewedDescription(code, .linearizable, by: end)) }
+            for (index, code) in codes.enumerated() {
+                let names = zip(writes, indexes).filter { $1 == index }.flatMap { $0.0.fields.keys.sorted() }
+                let missing = old[index].missing(among: names)
+                known.append(
+                    try await renewedDescription(code, .linearizable, by: end, missing: missing, context: context))
+            }
             if !refusal.isCatalogueChanged, known.elementsEqual(old, by: { $0.isLike($1) }) { throw refusal }
         }
     }

@@ -62,7 +62,8 @@ extension KhoDataset {
         fresh.consistency = .linearizable
         // A pause, a term or a lost history changes the fields without another policy index.
         let begins: (KhoChanges<String, KhoRecord>) -> Bool = { $0.begins }
-        return try await fresh.read(by: call.end, describesAgainIf: begins) { known throws(KhoError) in
+        return try await fresh.read(by: call.end, naming: fields, describesAgainIf: begins) {
+            known throws(KhoError) in
             let columns = try known.definitions(of: fields)
             let answer = try await client.watch(known.id, call, readOptions(fields == nil ? nil : columns, nil))
             try known.refusePaused(fields)

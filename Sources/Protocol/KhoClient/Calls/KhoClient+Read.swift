@@ -35,10 +35,18 @@ extension KhoClient {
 
     /// The whole answer to the same question, which also says if the principal's agreement is out of force.
     package func lookUp(
-        code: String, consistency: Consistency = .linearizable, deadline: Duration? = nil
+        code: String, consistency: Consistency = .linearizable, deadline: Duration? = nil,
+        missing: MissingRight? = nil, context: RequestContext = RequestContext()
     ) async throws(KhoError) -> Description {
         guard !code.isEmpty, code.utf8.count <= Limits.nameBytes else { throw .invalid("a code has 1 to \(Limits.nameBytes) bytes") }
-        return try await describe(code, DatasetID(0), after: DatasetID(0), deadline, consistency)
+        return try await describe(
+            code, DatasetID(0), after: DatasetID(0), deadline, consistency, missing: missing, context: context)
+    }
+
+    /// Has a node log that a call was refused by the description of this dataset. A failure is ignored.
+    package func report(_ missing: MissingRight?, in code: String, context: RequestContext? = nil) async {
+        guard let missing else { return }
+        _ = try? await lookUp(code: code, deadline: .seconds(1), missing: missing, context: context ?? RequestContext())
     }
 
     /// The dataset of this number, as `describe(code:)` gives that of a code.
@@ -64,13 +72,13 @@ extension KhoClient {
     /// One DESCRIBE, with the log index of its answer.
     package func describe(
         _ code: String, _ dataset: DatasetID, after: DatasetID, _ deadline: Duration?, _ consistency: Consistency = .linearizable,
-        isForImport: Bool = false
+        isForImport: Bool = false, missing: MissingRight? = nil, context: RequestContext = RequestContext()
     ) async throws(KhoError) -> Description {
         var attempt = Attempt(deadline: self.deadline(deadline), .always)
         let answer = try await requester.call(.describe, &attempt) { handle in
-            let preamble = RequestPreamble(handle: handle, dataset: dataset, consistency: consistency)
+            let preamble = RequestPreamble(handle: handle, dataset: dataset, consistency: consistency, context: context)
             var request = Describe(preamble: preamble, code: code, after: after)
-            request.isForImport = isForImport
+            (request.isForImport, request.missing) = (isForImport, missing)
             return request.encodedBody
         }
         return try answer.decoded(as: Description.self, .description)

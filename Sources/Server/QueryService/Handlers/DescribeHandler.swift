@@ -44,7 +44,11 @@ struct DescribeHandler {
             }
             let dataset = asked?.id ?? message.preamble.dataset
             exchange.connection.tracer.update(exchange.stream) { $0.dataset = dataset }
-            if found.isEmpty { exchange.noteDenial(of: dataset, answer.lapse) }
+            if let asked, let shown = found.first {
+                if let missing = message.missing { note(missing, in: shown, of: asked) }
+            } else {
+                exchange.noteDenial(of: dataset, because: answer.lapse?.reason)
+            }
             return exchange.reply(.description(answer))
         }
         // An anonymous caller sees what is open in either state.
@@ -66,6 +70,23 @@ struct DescribeHandler {
             all.append(one)
         }
         exchange.reply(.description(Description(info: exchange.info(view), datasets: all, more: more)))
+    }
+
+    /// Logs the refusal that the client makes by this description, if it still lacks what the call needs. The line
+    /// names only a field of the catalogue: any other name may be somebody's data.
+    private func note(_ missing: MissingRight, in shown: DatasetDescription, of dataset: Dataset) {
+        let name = String(decoding: missing.field, as: UTF8.self)
+        let lacksAction = !missing.actions.isEmpty && shown.actions.isDisjoint(with: missing.actions)
+        guard lacksAction || !name.isEmpty && shown.schema.field(named: name) == nil else { return }
+        if let pause = lacksAction ? shown.pause(of: missing.actions) : shown.pause(ofField: name) {
+            exchange.connection.tracer.refuse(pause.number, because: pause.english)
+        } else if lacksAction {
+            exchange.noteDenial(of: dataset.id, because: nil)
+        } else {
+            let reason = dataset.schema.field(named: name).map { "the caller may not see the field \($0.name)" }
+            exchange.connection.tracer.refuse(
+                ErrorCode.invalidRequest.rawValue, because: reason ?? "the caller names a field that the dataset lacks")
+        }
     }
 
     /// Whether nothing in the dataset's description hangs on a right that can be revoked, the naming of code lists

@@ -99,14 +99,14 @@ struct Exchange {
         connection.fail(stream, error)
     }
 
-    /// Notes an empty description, which is about to be sent. A client turns it into `DENIED`.
-    func noteDenial(of dataset: DatasetID, _ lapse: AgreementLapse?) {
+    /// Notes that the description which is about to be sent makes its client answer `DENIED`.
+    func noteDenial(of dataset: DatasetID, because reason: String?) {
         // The public mistypes addresses all day.
         if principal != .anonymous {
             loop.audit(identity.denial(of: party, by: handle, on: stream, request.operation, dataset))
             loop.requestMetrics.failed(.describe, .denied)
         }
-        connection.tracer.refuse(ErrorCode.denied.rawValue, because: lapse?.reason ?? ErrorCode.denied.english)
+        connection.tracer.refuse(ErrorCode.denied.rawValue, because: reason ?? ErrorCode.denied.english)
     }
 
     /// Adds a step's reading to the request's trace.

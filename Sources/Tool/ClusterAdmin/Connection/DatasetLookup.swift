@@ -38,6 +38,17 @@ extension KhoClient {
         throw .unknownDataset(code, visible: codes, remedy: remedy)
     }
 
+    /// `DatasetDescription.fields(named:)`, whose refusal a node logs.
+    package func fields(
+        named names: String?, of dataset: DatasetDescription
+    ) async throws(CommandError) -> [FieldDefinition] {
+        do throws(CommandError) { return try dataset.fields(named: names) } catch {
+            let list = names?.split(separator: ",").map(\.trimmed).filter { !dataset.isKey(named: $0) }
+            await report(MissingRight(among: list, in: dataset.schema), in: dataset.code)
+            throw error
+        }
+    }
+
     /// False too where the node cannot or will not tell.
     private func isListed(_ code: String) async -> Bool {
         let found = try? await steward(.catalogue, ["words": .string(code)])
@@ -109,13 +120,15 @@ extension DatasetDescription {
         return field
     }
 
+    fileprivate func isKey(named name: String) -> Bool { name == keyName || filterColumn(named: name)?.id == KeyColumn.id }
+
     /// The fields that `--fields a,b` names, in that order; every visible one without it. The key may be among the
     /// names, and is always shown.
     package func fields(named names: String?) throws(CommandError) -> [FieldDefinition] {
         guard let names else { return schema.fields }
         var fields: [FieldDefinition] = []
         let list: [String] = names.split(separator: ",").map { $0.trimmed }
-        for name in list where name != keyName && filterColumn(named: name)?.id != KeyColumn.id {
+        for name in list where !isKey(named: name) {
             let field = try field(named: name)
             if !fields.contains(field) { fields.append(field) }
         }

@@ -29,7 +29,10 @@ struct ScanCommand: AsyncParsableCommand {
         defer { client.close() }
         let (rows, options) = try await records.looked(up: client)
         let selection = try selection.selection(in: rows.dataset)
-        if !order.isEmpty { try Self.check(order, of: rows.dataset) }
+        do throws(CommandError) { if !order.isEmpty { try Self.check(order, of: rows.dataset) } } catch {
+            await client.report(MissingRight(field: WrittenOrder(order).name), in: rows.dataset.code)
+            throw error
+        }
         var pages = RecordPages(rows: rows, format: output.output, terminal: .current(), isForSpreadsheet: output.bom)
         defer { CSVOutput.warn(ofFormulas: pages.formulas) }
         StandardStreams.write(pages.begin())

@@ -25,7 +25,7 @@ internal abstract class DatasetRead<T>(string code)
             }
             catch (KhoException refusal) when (refusal.DependsOnDescription)
             {
-                _described = await descriptions.RefreshAsync(call, code).ConfigureAwait(false);
+                _described = await descriptions.RefreshAsync(call, code, refusal).ConfigureAwait(false);
                 if (!_described.Dataset.HasLayoutOf(used.Dataset)) continue;
                 if (refusal.Error is { IsLocal: true, FieldName: { } name }) throw _described.Dataset.Missing(name);
                 throw new KhoException(refusal.Error.Citing(Filter));

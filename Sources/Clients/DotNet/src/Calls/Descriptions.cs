@@ -24,9 +24,9 @@ internal sealed class Descriptions
         }
     }
 
-    public static async ValueTask<Description> FetchAsync(Call call, string code)
+    public static async ValueTask<Description> FetchAsync(Call call, string code, string? missing = null)
     {
-        var request = Request.Describe(new(call.Context), Texts.Name(code, "a dataset's code"), 0);
+        var request = Request.Describe(new(call.Context), Texts.Name(code, "a dataset's code"), 0, missing);
         return Description.Read((await call.SendAsync(request).ConfigureAwait(false)).Body);
     }
 
@@ -39,9 +39,10 @@ internal sealed class Descriptions
     }
 
     /// <summary>Describes a dataset again. Throws DENIED if the caller sees nothing of it.</summary>
-    public async ValueTask<Described> RefreshAsync(Call call, string code)
+    public async ValueTask<Described> RefreshAsync(Call call, string code, KhoException? refusal = null)
     {
-        var answer = await FetchAsync(call, code).ConfigureAwait(false);
+        var missing = refusal?.LackingDataset == code ? refusal.Field : null;
+        var answer = await FetchAsync(call, code, missing).ConfigureAwait(false);
         if (answer.Datasets.Length == 0)
         {
             throw Errors.Denied(answer.Lapse is null

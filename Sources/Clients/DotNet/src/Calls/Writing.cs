@@ -30,9 +30,9 @@ internal sealed class Writing(Call call, KhoWrite[] writes)
                 if (refusal.Code == KhoErrorCode.CatalogueChanged || refusal.Error.Class == ErrorClass.SessionEnded)
                 {
                     await call.BackOffAsync(refusal).ConfigureAwait(false);
-                    await RefreshAsync().ConfigureAwait(false);
+                    await RefreshAsync(refusal).ConfigureAwait(false);
                 }
-                else if (!refusal.DependsOnDescription || !await RefreshAsync().ConfigureAwait(false))
+                else if (!refusal.DependsOnDescription || !await RefreshAsync(refusal).ConfigureAwait(false))
                 {
                     throw new KhoException(WithFieldName(refusal.Error));
                 }
@@ -69,12 +69,12 @@ internal sealed class Writing(Call call, KhoWrite[] writes)
     }
 
     /// <summary>Describes all datasets again, and returns whether the fields of one have changed.</summary>
-    private async ValueTask<bool> RefreshAsync()
+    private async ValueTask<bool> RefreshAsync(KhoException refusal)
     {
         var hasChanged = false;
         foreach (var (code, old) in _described.ToArray())
         {
-            _described[code] = await call.Client.Descriptions.RefreshAsync(call, code).ConfigureAwait(false);
+            _described[code] = await call.Client.Descriptions.RefreshAsync(call, code, refusal).ConfigureAwait(false);
             hasChanged |= !_described[code].Dataset.HasLayoutOf(old.Dataset);
         }
         return hasChanged;

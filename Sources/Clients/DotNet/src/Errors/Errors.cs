@@ -11,7 +11,7 @@ internal static class Errors
     public static KhoException UnknownField(string dataset, string field)
     {
         var error = Invalid($"dataset {dataset} has no field {field}, or the caller does not see it").Error;
-        return new(error with { FieldName = field });
+        return new(error with { FieldName = field }) { LackingDataset = dataset };
     }
 
     public static KhoException InvalidToken(string why) => Local(

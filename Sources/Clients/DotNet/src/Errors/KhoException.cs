@@ -96,6 +96,9 @@ public sealed class KhoException : Exception
 
     internal ErrorBody Error { get; }
 
+    /// <summary>The code of the dataset whose description lacks <see cref="Field"/>, if that is the cause.</summary>
+    internal string? LackingDataset { get; init; }
+
     /// <summary>Whether an outdated description could be the cause.</summary>
     internal bool DependsOnDescription => Kind is KhoErrorKind.Denied or KhoErrorKind.Invalid;
 }

@@ -1,3 +1,5 @@
+using System.Text;
+
 namespace Kho.Wire;
 
 /// <summary>A request that can be sent on any connection (protocol, section 8).</summary>
@@ -30,8 +32,15 @@ internal sealed record Request(Opcode Opcode, Action<BodyWriter> WriteBody, Feat
 
     public static BodyWriter ScanCredit(ushort batches) => new BodyWriter().U16(batches);
 
-    public static Request Describe(Preamble preamble, string code, uint after) =>
-        new(Opcode.Describe, body => preamble.Write(body).String16(code).U32(after));
+    /// <summary>Names the field for want of which a call was refused, if any, so that the node logs that.</summary>
+    public static Request Describe(Preamble preamble, string code, uint after, string? missing = null) =>
+        new(Opcode.Describe, body =>
+        {
+            preamble.Write(body).String16(code).U32(after);
+            if (missing is null) return;
+            var name = Encoding.UTF8.GetBytes(missing);
+            body.U8(0).U8(0).Bytes16(name.AsSpan(0, Math.Min(name.Length, Limits.NameBytes)));
+        });
 
     public static Request Get(Preamble preamble, byte[] key) =>
         new(Opcode.Get, body => preamble.Write(body).Bytes16(key));

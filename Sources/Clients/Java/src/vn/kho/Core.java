@@ -48,7 +48,7 @@ final class Core {
     /** The dataset as it was described last; described now if it was not yet. */
     Known known(String token, Context context, String code, Attempt attempt) {
         Known last = known.get(requester.principal(token, attempt) + "\n" + code);
-        return last != null ? last : describe(token, context, code, attempt);
+        return last != null ? last : describe(token, context, code, attempt, null);
     }
 
     /** The next call describes the dataset again. */
@@ -57,7 +57,10 @@ final class Core {
     }
 
     Answers.Description describe(String token, Context context, String code, long after, Attempt attempt) {
-        Requests.Body body = Requests.describe(context, code, after);
+        return describe(token, Requests.describe(context, code, after, null), attempt);
+    }
+
+    private Answers.Description describe(String token, Requests.Body body, Attempt attempt) {
         try {
             return Answers.Description.read(requester.call(Opcode.DESCRIBE, Opcode.DESCRIPTION, token, attempt, body));
         } catch (Malformed e) {
@@ -65,9 +68,13 @@ final class Core {
         }
     }
 
-    /** Asks what the dataset looks like now. Throws {@link KhoException.Denied} if the caller sees nothing of it. */
-    Known describe(String token, Context context, String code, Attempt attempt) {
-        Answers.Description answer = describe(token, context, code, 0, attempt);
+    /**
+     * Asks what the dataset looks like now, after this refusal or null. Throws {@link KhoException.Denied} if the caller
+     * sees nothing of it.
+     */
+    Known describe(String token, Context context, String code, Attempt attempt, KhoException refusal) {
+        String missing = refusal == null ? null : refusal.missingField(code);
+        Answers.Description answer = describe(token, Requests.describe(context, code, 0, missing), attempt);
         if (answer.lapse() != null) {
             String why = "the caller's agreement for dataset " + code + " " + answer.lapse();
             throw attempt.verdict(KhoException.denied(why));

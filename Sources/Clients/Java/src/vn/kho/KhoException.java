@@ -56,6 +56,9 @@ public class KhoException extends RuntimeException {
     public static final class Invalid extends KhoException {
         private static final long serialVersionUID = 1;
 
+        /** The dataset and the field that its description lacks, if that is the cause. */
+        private String dataset, unknownField;
+
         private Invalid(NodeError error, String message, Throwable cause) {
             super(error, message, cause);
         }
@@ -181,7 +184,15 @@ public class KhoException extends RuntimeException {
     }
 
     static Invalid noField(String dataset, String field) {
-        return invalid("dataset " + dataset + " has no field " + field + ", or the caller does not see it");
+        Invalid refusal = invalid("dataset " + dataset + " has no field " + field + ", or the caller does not see it");
+        refusal.dataset = dataset;
+        refusal.unknownField = field;
+        return refusal;
+    }
+
+    /** The field that the description of this dataset lacks, if that is the cause; else null. */
+    String missingField(String code) {
+        return this instanceof Invalid refusal && code.equals(refusal.dataset) ? refusal.unknownField : null;
     }
 
     static Denied paused(String until) {

@@ -44,18 +44,18 @@ final class Reading {
             } catch (Malformed e) {
                 throw KhoException.broken(e.getMessage());
             } catch (KhoException.Denied | KhoException.Invalid e) {
-                if (hasChanged()) continue;
+                if (hasChanged(e)) continue;
                 throw e;
             }
             // A pause begins and ends without another policy index.
-            if ((reply.policy == known.policy() && !known.hasPause()) || !hasChanged()) return reply.value;
+            if ((reply.policy == known.policy() && !known.hasPause()) || !hasChanged(null)) return reply.value;
         }
     }
 
-    /** Describes the dataset again. */
-    private boolean hasChanged() {
+    /** Describes the dataset again, after this refusal or null. */
+    private boolean hasChanged(KhoException refusal) {
         Dataset old = known.dataset();
-        known = caller.core.describe(caller.token, caller.context, code, attempt);
+        known = caller.core.describe(caller.token, caller.context, code, attempt, refusal);
         return !known.dataset().isAlike(old);
     }
 }

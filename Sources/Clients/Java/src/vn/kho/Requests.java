@@ -1,5 +1,7 @@
 package vn.kho;
 
+import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.List;
 
 /** The bodies of what a client sends. Those of requests depend on the handle, which belongs to a connection. */
@@ -43,12 +45,20 @@ final class Requests {
         return handle -> new Output(4).u32(handle).toArray();
     }
 
-    /** Asks for the dataset of this code, or for all behind a number if it is empty. */
-    static Body describe(Context context, String code, long after) {
+    /**
+     * Asks for the dataset of this code, or for all behind a number if it is empty. {@code missing}: the field for want
+     * of which a call was refused, so that the node logs that; null for none.
+     */
+    static Body describe(Context context, String code, long after, String missing) {
         return handle -> {
             Output out = new Output(64);
             context.write(out, handle, 0, null);
-            return out.string16(code).u32((int) after).toArray();
+            out.string16(code).u32((int) after);
+            if (missing != null) {
+                byte[] name = missing.getBytes(StandardCharsets.UTF_8);
+                out.u8(0).u8(0).bytes16(Arrays.copyOf(name, Math.min(name.length, Limits.NAME_BYTES)));
+            }
+            return out.toArray();
         };
     }
 

@@ -40,8 +40,8 @@ final class Writing {
                 boolean dependsOnNames = e instanceof KhoException.Denied || e instanceof KhoException.Invalid;
                 if (e.number() == ErrorNumbers.CATALOGUE_CHANGED || endsSession(e)) {
                     attempt.pauseOrThrow(e, 0);
-                    describeAgain();
-                } else if (!dependsOnNames || !describeAgain()) {
+                    describeAgain(e);
+                } else if (!dependsOnNames || !describeAgain(e)) {
                     throw named(e);
                 }
             }
@@ -49,10 +49,10 @@ final class Writing {
     }
 
     /** Returns whether a dataset has changed. */
-    private boolean describeAgain() {
+    private boolean describeAgain(KhoException refusal) {
         boolean hasChanged = false;
         for (Map.Entry<String, Core.Known> entry : seen.entrySet()) {
-            Core.Known newest = core.describe(token, context, entry.getKey(), attempt);
+            Core.Known newest = core.describe(token, context, entry.getKey(), attempt, refusal);
             hasChanged |= !newest.dataset().isAlike(entry.setValue(newest).dataset());
         }
         return hasChanged;

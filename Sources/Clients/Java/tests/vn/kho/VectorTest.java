@@ -260,7 +260,7 @@ public final class VectorTest {
             case CANCEL -> handle -> Bytes.NONE;
             case OPEN_SESSION -> Requests.openSession();
             // By number this client never asks.
-            case DESCRIBE -> dataset == 0 ? Requests.describe(context, text(value, "code"), longNumber(value, "after")) : null;
+            case DESCRIBE -> dataset == 0 ? Requests.describe(context, text(value, "code"), longNumber(value, "after"), null) : null;
             case GET -> Requests.get(context, dataset, fields, Bytes.utf8(text(value, "key")));
             case MULTIGET -> Requests.multiGet(context, dataset, fields,
                     ((List<String>) value.get("keys")).stream().map(Bytes::utf8).toList());
