@@ -121,6 +121,15 @@ import Testing
         #expect(!wasEarly && scene.judge.impairment?.isStalled == (nodes == [4] ? true : nil))
     }
 
+    @Test func aQueryNodeThatAppliesAnImportReportsNoDelay() {
+        let scene = Scene(of: 4)
+        let delays = ([900, 1_000] as [Int64]).map {
+            let own = ImpairmentJudge.Own(pendingApply: $0, isQueryNode: true)
+            return scene.judge.report(own, in: Membership(members: [], voters: []), at: scene.now).delay
+        }
+        #expect(delays == [0, 1_000])
+    }
+
     @Test func aVoterIsImpairedOnlyIfItReachesNoQueryNode() {
         var scene = Scene(of: 1)
         scene.silent = [4]

@@ -6,19 +6,7 @@ import Synchronization
 /// The apply lane: the state's one writer. Applies committed entries when somebody waits for what becomes of one, and shows readers what they changed when somebody waits to see it; both at
 /// the latest when there are many, or after a while. The more it takes together, the less it costs.
 final class ApplyLane: LaneWork {
-    enum Item: Sendable {
-        case apply([LogEntry])
-        /// Somebody waits for what becomes of the entries at these positions.
-        case expect([Placement], deadline: MonotonicTime, ProposalCompletion)
-        /// Somebody waits until readers see this index; false if this replica ends before.
-        case whenApplied(LogIndex, @Sendable (Bool) -> Void)
-        /// A snapshot has come whole and takes the state's place.
-        case install(any IncomingSnapshot)
-        /// The state is damaged: nothing is applied to it any more.
-        case damaged(String)
-        /// A rewrite's copy takes the state's place.
-        case switchTo(GenerationSwitch)
-    }
+    typealias Item = ApplyItem
 
     /// Nanoseconds between two looks at the deadlines of those who wait.
     private static let expiryNanoseconds: UInt64 = 500_000_000
@@ -94,7 +82,7 @@ final class ApplyLane: LaneWork {
     func start() { lane.start(self) }
 
     func post(_ item: Item) {
-        if !lane.post(item) { refuse(item) }
+        if !lane.post(item) { item.refuse(context) }
     }
 
     /// Applies what was posted, for all to see, and ends; whoever still waits hears that the outcome is unknown.
@@ -144,25 +132,14 @@ final class ApplyLane: LaneWork {
         return gathers ? context.bulk.postpone(unseen.value.due) : unseen.value.due
     }
 
-    /// Nobody will do it.
-    private func refuse(_ item: Item) {
-        switch item {
-        case .apply, .damaged: break
-        case let .expect(placements, _, completion): completion(placements.results())
-        case let .whenApplied(_, completion): completion(false)
-        case .install: context.report(.snapshotInstalled(nil))
-        case let .switchTo(copy): copy.refuse(context)
-        }
-    }
-
     private func carryOut(_ batch: [Item]) throws(StoreError) {
         for (place, item) in batch.enumerated() {
             do throws(StoreError) {
                 // In the order of their coming: who waits for an entry asked before it was committed.
                 switch item {
-                case .expect where isDamaged.value, .whenApplied where isDamaged.value: refuse(item)
-                case .expect where isStalled: refuse(item)
-                case let .whenApplied(index, _) where isStalled && index > appliedIndex: refuse(item)
+                case .expect where isDamaged.value, .whenApplied where isDamaged.value: item.refuse(context)
+                case .expect where isStalled: item.refuse(context)
+                case let .whenApplied(index, _) where isStalled && index > appliedIndex: item.refuse(context)
                 case let .apply(entries):
                     imports.value.note(entries, host)
                     if !isDamaged.value { backlog.value.append(entries) }
@@ -177,11 +154,11 @@ final class ApplyLane: LaneWork {
                     try takeOutOfService(what)
                 case let .switchTo(copy):
                     try writing(commit)
-                    if isDamaged.value || isStalled { refuse(item) } else { copy.carryOut(context, checkpoints) }
+                    if isDamaged.value || isStalled { item.refuse(context) } else { copy.carryOut(context, checkpoints) }
                     space.value = SpaceKeeper(context, checkpoints: checkpoints)
                 }
             } catch {
-                for rest in batch[place...] { refuse(rest) }
+                for rest in batch[place...] { rest.refuse(context) }
                 throw error
             }
         }

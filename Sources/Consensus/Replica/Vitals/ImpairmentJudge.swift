@@ -19,8 +19,9 @@ struct ImpairmentJudge {
         var leader: NodeID = .none
         var isQueryNode: Bool = false
 
-        /// What applying adds to a request. Nobody waits for a voter's state.
-        var applyDelay: Int64 { isQueryNode ? pendingApply : 0 }
+        /// The standstill of applying that delays requests. Nobody waits for a voter's state, and a shorter step is
+        /// usual in an import.
+        var applyDelay: Int64 { isQueryNode && pendingApply >= 1_000 ? pendingApply : 0 }
     }
 
     /// A clearly better member has at most this part of the delay.
@@ -78,7 +79,7 @@ struct ImpairmentJudge {
         else { return }
         confirmedAt = now
         replacement = best.id
-        let standstill = max(own.log.lasting, links, own.applyDelay)
+        let standstill = max(own.log.lasting, links, own.applyDelay >= Limits.hungSyncMilliseconds ? own.applyDelay : 0)
         let isStalled = own.isQueryNode && standstill >= Limits.stalledNodeMilliseconds
         impairment = Impairment(slowness: slowness, isReplaceable: true, isStalled: isStalled)
     }
