@@ -48,4 +48,32 @@ extension ProcessTests {
             return lines.count { $0.contains(code) && $0.contains("KHO-2005") } >= 6
         }
     }
+
+    @Test func aNodeListsEachCommandThatNamesAHiddenField() async throws {
+        let world = try await World.ready()
+        let (code, hidden) = ("hidden-\(SystemRandom.uint64())", "h\(SystemRandom.uint64())")
+        let fields: [Document] = ["a", hidden].map { ["name": .string($0), "kind": "bool", "sensitivity": "internal"] }
+        let owner: Document = .string(DemoCatalogue.home.agency)
+        try await world.apply(
+            "dataset", ["code": .string(code), "owner": owner, "class": "sharedOnRequest", "fields": .array(fields)])
+        try await world.apply(
+            "agreement",
+            [
+                "code": .string(code), "dataset": .string(code), "consumer": .string(DemoCatalogue.tax.path),
+                "actions": ["get", "scan", "count", "write"], "fields": ["a"], "purpose": "p",
+            ])
+        let file: String = "\(world.folder)/\(code).csv"
+        try Files.write("key,\(hidden)\nk,true\n", to: file)
+        let commands: [[String]] = [
+            ["get", "k", "--fields", hidden], ["update", "k", "\(hidden)=true"], ["scan", "--order", hidden],
+            ["scan", "--where", "\(hidden) = true"], ["count", "--by", hidden], ["export", "--fields", hidden],
+            ["import", "-f", file],
+        ]
+        for words in commands {
+            let result = try await world.run([words[0], code] + words.dropFirst(), as: DemoCatalogue.tax.identity)
+            #expect(result.status != 0, "\(words)")
+        }
+        let lines = try await world.run(["requests", "-o", "csv"]).output
+        #expect(lines.ranges(of: "may not see the field \(hidden)").count == commands.count, "\(lines.suffix(2_000))")
+    }
 }

@@ -160,7 +160,7 @@ struct BatchSender: Sendable {
     /// Sends the records and the removals once, as one batch. Gives its index, or nil if it was refused for good.
     func sendOnce(_ records: [MappedRecord], removing removals: [WriteOperation]) async throws(KhoError) -> LogIndex? {
         do throws(KhoError) {
-            let described = try await target.description(for: records[...], by: client)
+            let described = try await target.description(for: records[...], by: client, options.context)
             let writes = try await RecordOperations(client: client, dataset: described, options).operations(
                 records[...])
             var writing = WriteOptions(context: options.context, deadline: options.timeout)
@@ -186,7 +186,7 @@ struct BatchSender: Sendable {
         let isPlanned = options.plannedWrite != nil || records.first?.planned != nil
         var skips = skipsUnchanged && !isPlanned
         while true {
-            let described = try await target.description(for: records, by: client)
+            let described = try await target.description(for: records, by: client, options.context)
             let operations = try await RecordOperations(client: client, dataset: described, options).operations(records)
             var writing = WriteOptions(context: options.context, deadline: options.timeout)
             writing.describedAt = described.describedAt

@@ -26,11 +26,11 @@ final class ImportTarget: Sendable {
 
     /// The same, and a node logs a refusal.
     func description(
-        for records: ArraySlice<MappedRecord>, by client: KhoClient
+        for records: ArraySlice<MappedRecord>, by client: KhoClient, _ context: RequestContext
     ) async throws(KhoError) -> DatasetDescription {
         do throws(KhoError) { return try description(for: records) } catch {
             let field = changedField(of: records, in: newest.withLock { $0 })
-            await client.report(field.map { MissingRight(field: $0.name) }, in: first.code)
+            await client.report(field.map { MissingRight(field: $0.name) }, in: first.code, context: context)
             throw error
         }
     }

@@ -35,7 +35,8 @@ package struct Describe: WireMessage {
         code = try reader.readString16(max: Limits.nameBytes)
         after = DatasetID(try reader.readUInt32())
         if !reader.isAtEnd { isForImport = try reader.readUInt8() == 1 }
-        if !reader.isAtEnd { missing = try MissingRight(from: &reader) }
+        // Released nodes ignore any bytes here.
+        if !reader.isAtEnd { missing = try? MissingRight(from: &reader) }
     }
 }
 

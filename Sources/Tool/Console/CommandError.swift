@@ -39,6 +39,15 @@ package struct CommandError: Error, Equatable, Sendable, CustomStringConvertible
     package var status: ExitStatus
     /// The line of the file that it is about; nil if it is about none.
     package var line: Int?
+    /// The field that the caller's description of a dataset lacks, if that is the cause.
+    package private(set) var missingField: String?
+
+    /// The same error, caused by the lack of this field.
+    package func lacking(field name: String?) -> CommandError {
+        var error = self
+        error.missingField = name
+        return error
+    }
 
     package init(_ number: UInt16, _ message: Message, details: [Message] = [], remedy: Message? = nil, status: ExitStatus = .failure) {
         self.number = number

@@ -194,7 +194,9 @@ package struct Follower {
                 details: ["your copy is no longer kept up to date"],
                 remedy: "ask the owner of the dataset for an agreement")
         }
-        let fields = try await client.fields(named: options.fields, of: dataset)
+        let fields = try await client.checking(dataset.code) { [options] () throws(CommandError) in
+            try dataset.fields(named: options.fields)
+        }
         let subject = PositionFile.Subject(
             cluster: identity.clusterName, principal: identity.principal, dataset: dataset.code,
             prefix: RecordRows.text(of: KeyText.typed(options.prefix ?? "")),

@@ -80,6 +80,20 @@ import Wire
         #expect(noted.take().filter { $0.error == paused.number }.map(\.trace.operation) == [.get, .scan])
     }
 
+    @Test func theNodeHearsOfAHiddenFieldWithItsCase() async throws {
+        let world = try await world(slowMilliseconds: 3_600_000)
+        try await world.grant("name", ["get"], ["name"])
+        let client = try await world.client("nobody")
+        for number in ["HS-7", String(repeating: "7", count: 70_000)] {
+            let houses = client.dataset("houses", context: RequestContext(caseNumber: number))
+            let error = await #expect(throws: KhoError.self) { try await houses.get("k", fields: ["owner"]) }
+            #expect(error?.description.contains("has no field") == true)
+        }
+        client.close()
+        await world.stop()
+        #expect(noted.take().filter { $0.reason.hasSuffix("field owner") }.map(\.caseNumber) == ["HS-7", ""])
+    }
+
     @Test func aHeldAnswerIsReportedWhenItsClientGivesUp() async throws {
         let world = try await world(slowMilliseconds: 0)
         let owner = try await Asker(world, as: "own")

@@ -47,11 +47,7 @@ package struct FileUpload: Sendable {
         // Hours may have passed since the caller was identified.
         do throws(KhoError) { try await caller.confirm() } catch { throw problem(.client(error), written: 0) }
         let input: OpenedFile
-        do throws(FileRefusal) { input = try await open(file) } catch {
-            let missing = error.unknownField.map(MissingRight.init(field:))
-            await caller.client.report(missing, in: view.description.code, context: context)
-            throw Problem(error, written: 0)
-        }
+        do throws(FileRefusal) { input = try await open(file) } catch { throw Problem(error, written: 0) }
         var options = options
         do throws(KhoError) { try input.prepare(&options, for: view.description) } catch {
             throw problem(.client(error), written: 0)
@@ -64,8 +60,14 @@ package struct FileUpload: Sendable {
 
     /// Reads the whole file once, to find out how it is written.
     package func open(_ file: InputFile) async throws(FileRefusal) -> OpenedFile {
-        try await OpenedFile(file, arguments.hints, for: view.description, isWhole: arguments.isWhole) {
-            await CodeDigits(of: view.description, by: caller.client, context: context)
+        do throws(FileRefusal) {
+            return try await OpenedFile(file, arguments.hints, for: view.description, isWhole: arguments.isWhole) {
+                await CodeDigits(of: view.description, by: caller.client, context: context)
+            }
+        } catch {
+            let missing = error.unknownField.map(MissingRight.init(field:))
+            await caller.client.report(missing, in: view.description.code, context: context)
+            throw error
         }
     }
 

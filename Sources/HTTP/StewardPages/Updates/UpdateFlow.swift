@@ -27,6 +27,9 @@ struct UpdateFlow {
         self.uploads = uploads
         self.waiting = waiting
         view = try await visit.caller.viewForImport(visit.frame.address.path[1])
+        if !view.description.actions.contains(.write) {
+            await visit.caller.client.report(MissingRight(.write), in: view.description.code)
+        }
         if let pause = view.description.pause(of: .write) { throw visit.caller.problem(.node(pause)) }
         guard view.description.actions.contains(.write) else { throw .nothingHere }
         pages = UpdatePages(visit: visit, dataset: view.description, fileBytes: uploads.fileBytes)

@@ -74,6 +74,8 @@ extension KhoClient {
         _ code: String, _ dataset: DatasetID, after: DatasetID, _ deadline: Duration?, _ consistency: Consistency = .linearizable,
         isForImport: Bool = false, missing: MissingRight? = nil, context: RequestContext = RequestContext()
     ) async throws(KhoError) -> Description {
+        // The refused call may not have got as far as the check of its context.
+        let context = (try? Arguments.check(context)) == nil ? RequestContext() : context
         var attempt = Attempt(deadline: self.deadline(deadline), .always)
         let answer = try await requester.call(.describe, &attempt) { handle in
             let preamble = RequestPreamble(handle: handle, dataset: dataset, consistency: consistency, context: context)

@@ -38,13 +38,13 @@ extension KhoClient {
         throw .unknownDataset(code, visible: codes, remedy: remedy)
     }
 
-    /// `DatasetDescription.fields(named:)`, whose refusal a node logs.
-    package func fields(
-        named names: String?, of dataset: DatasetDescription
-    ) async throws(CommandError) -> [FieldDefinition] {
-        do throws(CommandError) { return try dataset.fields(named: names) } catch {
-            let list = names?.split(separator: ",").map(\.trimmed).filter { !dataset.isKey(named: $0) }
-            await report(MissingRight(among: list, in: dataset.schema), in: dataset.code)
+    /// Runs checks by the description of this dataset. A node logs their refusal of a field that it lacks.
+    package func checking<Value>(
+        _ dataset: String, _ context: RequestContext = RequestContext(), isolation: isolated (any Actor)? = #isolation,
+        _ checks: () async throws(CommandError) -> Value
+    ) async throws(CommandError) -> Value {
+        do throws(CommandError) { return try await checks() } catch {
+            await report(error.missingField.map(MissingRight.init(field:)), in: dataset, context: context)
             throw error
         }
     }
@@ -105,22 +105,21 @@ extension DatasetDescription {
     /// The visible field of this name. An unknown field and one that the caller never sees give the same error.
     package func field(named name: String) throws(CommandError) -> FieldDefinition {
         guard let field = schema.field(named: name) else {
-            if let pause = pause(ofField: name) { throw CommandError(pause) }
+            if let pause = pause(ofField: name) { throw CommandError(pause).lacking(field: name) }
             if name == keyName {
                 throw .badData(
                     "\"\(name)\" is the key of dataset \(code), not a field",
                     details: ["its fields: \(schema.fields.map(\.name).joined(separator: ", "))"],
                     remedy: "repeat the command with one of these fields")
             }
-            throw .badData(
+            throw CommandError.badData(
                 Message("dataset \(code) has no field \"\(name)\"").suggesting(name, among: schema.fields.map(\.name)),
                 details: ["its fields: \(schema.fields.map(\.name).joined(separator: ", "))"],
-                remedy: NearestName.of(name, among: schema.fields.map(\.name)).map { "repeat the command with field \($0)" } ?? "repeat the command with one of these fields")
+                remedy: NearestName.of(name, among: schema.fields.map(\.name)).map { "repeat the command with field \($0)" } ?? "repeat the command with one of these fields"
+            ).lacking(field: name)
         }
         return field
     }
-
-    fileprivate func isKey(named name: String) -> Bool { name == keyName || filterColumn(named: name)?.id == KeyColumn.id }
 
     /// The fields that `--fields a,b` names, in that order; every visible one without it. The key may be among the
     /// names, and is always shown.
@@ -128,7 +127,7 @@ extension DatasetDescription {
         guard let names else { return schema.fields }
         var fields: [FieldDefinition] = []
         let list: [String] = names.split(separator: ",").map { $0.trimmed }
-        for name in list where !isKey(named: name) {
+        for name in list where name != keyName && filterColumn(named: name)?.id != KeyColumn.id {
             let field = try field(named: name)
             if !fields.contains(field) { fields.append(field) }
         }
@@ -148,18 +147,25 @@ extension DatasetDescription {
             if field.kind == .timestamp, !literal.utf8.contains(UInt8(ascii: ":")) { comparedWithDay = field.name }
             return try? TypedValues.value(literal, for: field)
         }
+        var unknown: String?
+        func column(_ name: String) -> FieldDefinition? {
+            let found = filterColumn(named: name)
+            unknown = found == nil ? name : nil
+            return found
+        }
         do throws(ConditionError) {
-            let respelt: String = try Condition.respelt(filter: text, literal: value, resolve: filterColumn)
+            let respelt: String = try Condition.respelt(filter: text, literal: value, resolve: column)
             if let name = comparedWithDay {
                 note("for \(name), a day without a time means 00:00; to include a last day, write < and the day after it")
             }
             return respelt
         } catch {
             let before = String(decoding: text.utf8.prefix(error.position), as: UTF8.self)
-            throw .badData(
+            throw CommandError.badData(
                 "invalid filter: \(Message.relayed(error.message))",
                 details: [.verbatim(text), .verbatim(String(repeating: " ", count: HumanText.width(HumanText.escaped(before))) + "^")],
-                remedy: "correct the filter at the mark; put text in 'single' quotes, the key is \(KeyColumn.name(keyName, beside: schema)), the fields are \(schema.fields.map(\.name).joined(separator: ", "))")
+                remedy: "correct the filter at the mark; put text in 'single' quotes, the key is \(KeyColumn.name(keyName, beside: schema)), the fields are \(schema.fields.map(\.name).joined(separator: ", "))"
+            ).lacking(field: unknown)
         }
     }
 }

@@ -91,9 +91,10 @@ package struct FieldArguments: Sendable, Equatable {
         let nearest: Message? = NearestName.of(name, among: names).map { "repeat the command with field \($0)" }
         let other: Message =
             "use one of these fields; a new field is added to the dataset's file, with kho apply -f FILE"
-        return .badData(
+        return CommandError.badData(
             Message("unknown field \"\(name)\"").suggesting(name, among: names), details: [listed(schema)],
-            remedy: nearest ?? other)
+            remedy: nearest ?? other
+        ).lacking(field: name)
     }
 
     /// The error for a word without `=`: a field's name, JSON, a value, or the rest of one that the shell split.

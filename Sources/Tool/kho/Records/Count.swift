@@ -22,8 +22,11 @@ struct CountCommand: AsyncParsableCommand {
         let client = try await cluster.client()
         defer { client.close() }
         let dataset = try await client.dataset(named: dataset)
-        let selection = try selection.selection(in: dataset)
-        let field = try by.map { try dataset.groupField(named: $0) }
+        let context = reading.disclosure.context
+        let (selection, field) = try await client.checking(dataset.code, context) { () throws(CommandError) in
+            let selection = try self.selection.selection(in: dataset)
+            return (selection, try by.map { name throws(CommandError) in try dataset.groupField(named: name) })
+        }
         do throws(KhoError) {
             guard let field else {
                 let reply = try await client.count(dataset.id, selection, reading.options())

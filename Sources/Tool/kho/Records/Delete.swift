@@ -118,7 +118,7 @@ struct DeleteCommand: AsyncParsableCommand {
     private func writable(_ client: KhoClient) async throws(CommandError) -> DatasetDescription {
         let found = try await client.dataset(named: dataset)
         guard found.actions.contains(.write) else {
-            await client.report(MissingRight(.write), in: found.code)
+            await client.report(MissingRight(.write), in: found.code, context: disclosure.context)
             throw CommandError(found.pause(of: .write) ?? WireError(.denied), target: "dataset \(dataset)")
         }
         return found

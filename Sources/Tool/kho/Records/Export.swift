@@ -73,10 +73,11 @@ struct ExportCommand: AsyncParsableCommand {
         let client = try await transfer.client()
         defer { client.close() }
         let dataset = try await client.dataset(named: dataset)
-        let filter = self.filter.isEmpty ? "" : try dataset.filter(self.filter)
+        let (filter, named) = try await client.checking(dataset.code, disclosure.context) { () throws(CommandError) in
+            (self.filter.isEmpty ? "" : try dataset.filter(self.filter), try dataset.fields(named: fields))
+        }
         // "No right" is not "no value": a column that the caller may only write would hold neither.
-        let chosen = try await client.fields(named: fields, of: dataset)
-            .filter { fields != nil || !dataset.writeOnly.contains($0.id) }
+        let chosen = named.filter { fields != nil || !dataset.writeOnly.contains($0.id) }
         let total = format == .xlsx ? try await countForWorkbook(client, dataset, filter) : nil
         var writer = RecordWriter(recordFormat(format, dataset), RecordColumns(keyName: dataset.keyName, fields: chosen))
         let query = ExportFile.Query(

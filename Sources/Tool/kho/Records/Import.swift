@@ -182,6 +182,7 @@ struct ImportCommand: AsyncParsableCommand {
         for name in fill.split(separator: ",", omittingEmptySubsequences: false) {
             let field: FieldID
             do throws(CommandError) { field = try dataset.field(named: name.trimmed).id } catch {
+                await client.report(error.missingField.map(MissingRight.init(field:)), in: dataset.code)
                 var failure = error
                 // The nearest name would be another field.
                 if failure.status == .badData { failure.remedy = "apply a deleted field again before you fill it" }

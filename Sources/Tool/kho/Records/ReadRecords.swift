@@ -55,7 +55,9 @@ struct RecordOptions: ParsableArguments {
     /// The columns to show, and the options of the request.
     func looked(up client: KhoClient) async throws -> (rows: RecordRows, options: ReadOptions) {
         let dataset = try await client.dataset(named: dataset)
-        let shown = try await client.fields(named: fields, of: dataset)
+        let shown = try await client.checking(dataset.code, reading.disclosure.context) { () throws(CommandError) in
+            try dataset.fields(named: fields)
+        }
         return (RecordRows(dataset: dataset, fields: shown), reading.options(fields: fields == nil ? nil : shown))
     }
 }

@@ -28,10 +28,10 @@ struct ScanCommand: AsyncParsableCommand {
         let client = try await cluster.client()
         defer { client.close() }
         let (rows, options) = try await records.looked(up: client)
-        let selection = try selection.selection(in: rows.dataset)
-        do throws(CommandError) { if !order.isEmpty { try Self.check(order, of: rows.dataset) } } catch {
-            await client.report(MissingRight(field: WrittenOrder(order).name), in: rows.dataset.code)
-            throw error
+        let selection = try await client.checking(rows.dataset.code, options.context) { () throws(CommandError) in
+            let selection = try self.selection.selection(in: rows.dataset)
+            if !order.isEmpty { try Self.check(order, of: rows.dataset) }
+            return selection
         }
         var pages = RecordPages(rows: rows, format: output.output, terminal: .current(), isForSpreadsheet: output.bom)
         defer { CSVOutput.warn(ofFormulas: pages.formulas) }

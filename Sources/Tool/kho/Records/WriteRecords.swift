@@ -59,6 +59,10 @@ struct WritingOptions: ParsableArguments {
             }.value
         } catch let error as KhoError {
             throw told(error, "record \(key) in \(dataset.code)", dataset)
+        } catch let error as CommandError {
+            let missing = error.missingField.map(MissingRight.init(field:))
+            await client.report(missing, in: dataset.code, context: disclosure.context)
+            throw error
         }
         output.print(Report(
             schema: "kho.write/1",
