@@ -56,12 +56,13 @@ extension ProcessTests {
         let owner: Document = .string(DemoCatalogue.home.agency)
         try await world.apply(
             "dataset", ["code": .string(code), "owner": owner, "class": "sharedOnRequest", "fields": .array(fields)])
-        try await world.apply(
-            "agreement",
+        func terms(_ actions: Document) -> Document {
             [
                 "code": .string(code), "dataset": .string(code), "consumer": .string(DemoCatalogue.tax.path),
-                "actions": ["get", "scan", "count", "write"], "fields": ["a"], "purpose": "p",
-            ])
+                "actions": actions, "fields": ["a"], "purpose": "p",
+            ]
+        }
+        try await world.apply("agreement", terms(["get", "scan", "count", "write"]))
         let file: String = "\(world.folder)/\(code).csv"
         try Files.write("key,\(hidden)\nk,true\n", to: file)
         let commands: [[String]] = [
@@ -75,5 +76,10 @@ extension ProcessTests {
         }
         let lines = try await world.run(["requests", "-o", "csv"]).output
         #expect(lines.ranges(of: "may not see the field \(hidden)").count == commands.count, "\(lines.suffix(2_000))")
+
+        try await world.apply("agreement", terms(["get"]))
+        try Files.write("key,a\nnew,true\n", to: file)
+        let refused = try await world.run(["import", code, "-f", file], as: DemoCatalogue.tax.identity)
+        #expect(refused.errors.contains("KHO-2003") && !refused.errors.contains("--resume"), "\(refused.errors)")
     }
 }

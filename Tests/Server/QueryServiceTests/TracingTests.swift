@@ -94,6 +94,22 @@ import Wire
         #expect(noted.take().filter { $0.reason.hasSuffix("field owner") }.map(\.caseNumber) == ["HS-7", ""])
     }
 
+    @Test func theLineOfAQueryNamesItsHiddenField() async throws {
+        let world = try await world(slowMilliseconds: 3_600_000)
+        try await world.grant("name", ["scan", "count"], ["name"])
+        let client = try await world.client("nobody")
+        let houses = client.dataset("houses")
+        for filter in ["name = 'a' AND owner='b'", "owners = 'b'", "name = 'owner' x"] {
+            await #expect(throws: KhoError.self) { try await houses.count(where: filter) }
+        }
+        await #expect(throws: KhoError.self) { try await houses.countBy("owner") }
+        await #expect(throws: KhoError.self) { for try await _ in houses.scan(order: "owner DESC") {} }
+        client.close()
+        await world.stop()
+        let refused = noted.take().filter { $0.error == ErrorCode.invalidCondition.rawValue }
+        #expect(refused.map { $0.reason.hasSuffix("field owner") } == [true, false, false, true, true])
+    }
+
     @Test func aHeldAnswerIsReportedWhenItsClientGivesUp() async throws {
         let world = try await world(slowMilliseconds: 0)
         let owner = try await Asker(world, as: "own")

@@ -28,10 +28,10 @@ final class Descriptions: Sendable {
 extension KhoClient {
     /// The dataset as it was last described to this caller's principal.
     func keptDescription(
-        _ code: String, _ consistency: Consistency, by end: MonotonicTime
+        _ code: String, _ consistency: Consistency, by end: MonotonicTime, context: RequestContext
     ) async throws(KhoError) -> DatasetDescription {
         if let kept = keptDescriptions[try await descriptionKey(code, by: end)] { return kept }
-        return try await renewedDescription(code, consistency, by: end)
+        return try await renewedDescription(code, consistency, by: end, context: context)
     }
 
     /// Describes the dataset again. Throws `DENIED` with its code if the caller sees no such dataset.
@@ -39,12 +39,11 @@ extension KhoClient {
     /// - Parameter missing: what the kept description lacks for the call of this context.
     func renewedDescription(
         _ code: String, _ consistency: Consistency, by end: MonotonicTime, missing: MissingRight? = nil,
-        context: RequestContext = RequestContext()
+        context: RequestContext
     ) async throws(KhoError) -> DatasetDescription {
         let key = try await descriptionKey(code, by: end)
         let answer = try await lookUp(
-            code: code, consistency: consistency, deadline: end.timeLeft, missing: missing,
-            context: missing == nil ? RequestContext() : context)
+            code: code, consistency: consistency, deadline: end.timeLeft, missing: missing, context: context)
         let found = answer.datasets.first
         // The catalogue may have given the token to another principal meanwhile.
         if try await descriptionKey(code, by: end) == key { keptDescriptions[key] = found }

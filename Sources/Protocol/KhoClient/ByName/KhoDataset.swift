@@ -100,7 +100,8 @@ public struct KhoDataset: Sendable {
         describesAgainIf isDoubtful: (Found) -> Bool = { _ in false },
         _ ask: (DatasetDescription) async throws(KhoError) -> KhoReply<Found>
     ) async throws(KhoError) -> Found {
-        var known = try await client.keptDescription(code, consistency, by: end ?? client.deadline(deadline))
+        var known = try await client.keptDescription(
+            code, consistency, by: end ?? client.deadline(deadline), context: context)
         while true {
             let outcome: Result<Found, KhoError>
             do throws(KhoError) {

@@ -66,7 +66,8 @@ public struct KhoRecords: AsyncSequence, Sendable {
             if let known {
                 old = known
             } else {
-                old = try await dataset.client.keptDescription(dataset.code, dataset.consistency, by: end)
+                old = try await dataset.client.keptDescription(
+                    dataset.code, dataset.consistency, by: end, context: dataset.context)
                 known = old
             }
             // Put back only if all goes well, so that no batch is skipped by a caller that goes on after an error.

@@ -103,7 +103,7 @@ extension KhoClient {
             if index == nil { codes.append(write.code) }
         }
         var known: [DatasetDescription] = []
-        for code in codes { known.append(try await keptDescription(code, .linearizable, by: end)) }
+        for code in codes { known.append(try await keptDescription(code, .linearizable, by: end, context: context)) }
         // Taken now: after the write nothing may fail.
         var keys: [Descriptions.Key] = []
         for code in codes { keys.append(try await descriptionKey(code, by: end)) }

@@ -255,11 +255,12 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
         answered(stream)
     }
 
-    func fail(_ stream: UInt32, _ error: WireError) {
+    /// - Parameter reason: for the request log alone, in place of the error's text.
+    func fail(_ stream: UInt32, _ error: WireError, because reason: String? = nil) {
         guard isInFlight(stream) else { return }
         let sent: WireError = loop.gate.append(error, on: stream, to: outbox)
         loop.requestMetrics.failed(memory.requests.operation(of: stream), .init(sent.code))
-        tracer.refuse(sent.number, because: sent.english)
+        tracer.refuse(sent.number, because: reason ?? sent.english)
         answered(stream)
     }
 

@@ -83,7 +83,7 @@ struct DescribeHandler {
         } else if lacksAction {
             exchange.noteDenial(of: dataset.id, because: nil)
         } else {
-            let reason = dataset.schema.field(named: name).map { "the caller may not see the field \($0.name)" }
+            let reason = dataset.schema.field(named: name).map(RequestTracer.reason(hiding:))
             exchange.connection.tracer.refuse(
                 ErrorCode.invalidRequest.rawValue, because: reason ?? "the caller names a field that the dataset lacks")
         }

@@ -67,9 +67,19 @@ struct QueryStep {
             (self.plan, self.query, self.selection, self.exchange) = (plan, query, selection, exchange)
         case let .failure(error):
             let code: ErrorCode = error.isUnfitGroup ? .invalidRequest : .invalidCondition
-            exchange.fail(with: WireError(code, position: error.position, detail: error.message))
+            let word = error.position.map { Self.word(at: $0, in: selection.filter) }
+            let named = [word ?? WrittenOrder(order).name, group].filter { plan.schema.field(named: $0) == nil }
+            let hidden = named.compactMap { view.catalogue.dataset(dataset)?.schema.field(named: $0) }.first
+            let refusal = WireError(code, position: error.position, detail: error.message)
+            exchange.connection.fail(exchange.stream, refusal, because: hidden.map(RequestTracer.reason(hiding:)))
             return nil
         }
+    }
+
+    /// The name that begins at this byte of a filter.
+    private static func word(at position: Int, in filter: String) -> String {
+        let word = filter.utf8.dropFirst(position).prefix { !" \t\r\n=<>!(),'".utf8.contains($0) }
+        return String(decoding: word, as: UTF8.self)
     }
 
     /// The field by which a count groups.

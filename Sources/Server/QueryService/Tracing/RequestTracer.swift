@@ -1,5 +1,6 @@
 import Core
 import Reads
+import Records
 import Wire
 
 /// Times the requests of one connection, and reports those that were slow or refused.
@@ -96,6 +97,9 @@ struct RequestTracer {
 
     /// Notes that the request which ends next is refused.
     mutating func refuse(_ number: UInt16, because reason: String) { (error, self.reason) = (number, reason) }
+
+    /// The reason for the refusal of a request that names a field which its caller does not see.
+    static func reason(hiding field: FieldDefinition) -> String { "the caller may not see the field \(field.name)" }
 
     /// Reports a request that was not accepted.
     func reject(_ operation: RequestMetrics.Operation, _ body: ByteReader, with error: WireError) {

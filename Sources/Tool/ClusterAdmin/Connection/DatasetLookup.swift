@@ -12,9 +12,11 @@ extension KhoClient {
     /// for which the caller's agreement is out of force.
     ///
     /// - Parameter remedy: for an unknown code, in place of the advice to check it.
-    package func dataset(named code: String, remedy: Message? = nil) async throws(CommandError) -> DatasetDescription {
+    package func dataset(
+        named code: String, remedy: Message? = nil, context: RequestContext = RequestContext()
+    ) async throws(CommandError) -> DatasetDescription {
         let answer: Description
-        do throws(KhoError) { answer = try await lookUp(code: code) } catch { throw CommandError(error) }
+        do throws(KhoError) { answer = try await lookUp(code: code, context: context) } catch { throw CommandError(error) }
         if let dataset = answer.datasets.first {
             dataset.warnOfPause()
             return dataset

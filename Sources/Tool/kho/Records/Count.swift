@@ -21,8 +21,8 @@ struct CountCommand: AsyncParsableCommand {
     func run() async throws {
         let client = try await cluster.client()
         defer { client.close() }
-        let dataset = try await client.dataset(named: dataset)
         let context = reading.disclosure.context
+        let dataset = try await client.dataset(named: dataset, context: context)
         let (selection, field) = try await client.checking(dataset.code, context) { () throws(CommandError) in
             let selection = try self.selection.selection(in: dataset)
             return (selection, try by.map { name throws(CommandError) in try dataset.groupField(named: name) })

@@ -72,7 +72,7 @@ struct ExportCommand: AsyncParsableCommand {
         try transfer.protect(from: file)
         let client = try await transfer.client()
         defer { client.close() }
-        let dataset = try await client.dataset(named: dataset)
+        let dataset = try await client.dataset(named: dataset, context: disclosure.context)
         let (filter, named) = try await client.checking(dataset.code, disclosure.context) { () throws(CommandError) in
             (self.filter.isEmpty ? "" : try dataset.filter(self.filter), try dataset.fields(named: fields))
         }

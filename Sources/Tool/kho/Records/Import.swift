@@ -169,8 +169,12 @@ struct ImportCommand: AsyncParsableCommand {
     }
 
     private func described(by client: KhoClient) async throws -> DatasetDescription {
-        let id = try await client.dataset(named: dataset, remedy: .datasetMayBeNew).id
-        do throws(KhoError) { return try await client.describeForImport(id) } catch { throw CommandError(error) }
+        let found = try await client.dataset(named: dataset, remedy: .datasetMayBeNew)
+        guard dryRun || found.actions.contains(.write) else {
+            await client.report(MissingRight(.write), in: found.code)
+            throw CommandError(found.pause(of: .write) ?? WireError(.denied), target: "dataset \(dataset)")
+        }
+        do throws(KhoError) { return try await client.describeForImport(found.id) } catch { throw CommandError(error) }
     }
 
     /// Nil without `--fill`.

@@ -54,7 +54,7 @@ struct RecordOptions: ParsableArguments {
 
     /// The columns to show, and the options of the request.
     func looked(up client: KhoClient) async throws -> (rows: RecordRows, options: ReadOptions) {
-        let dataset = try await client.dataset(named: dataset)
+        let dataset = try await client.dataset(named: dataset, context: reading.disclosure.context)
         let shown = try await client.checking(dataset.code, reading.disclosure.context) { () throws(CommandError) in
             try dataset.fields(named: fields)
         }

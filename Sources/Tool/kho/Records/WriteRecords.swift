@@ -42,7 +42,8 @@ struct WritingOptions: ParsableArguments {
     ) async throws {
         let client = try await cluster.client(toWrite: true)
         defer { client.close() }
-        var dataset = try await client.dataset(named: dataset, remedy: kind == .put ? remedy(forPutOf: arguments) : nil)
+        var dataset = try await client.dataset(
+            named: dataset, remedy: kind == .put ? remedy(forPutOf: arguments) : nil, context: disclosure.context)
         if kind == .put, let field = FieldArguments.field(assignedBy: key, in: dataset.schema) {
             StandardStreams.warn(
                 "\"\(key)\" is taken as the key, not as field \(field.name): kho put DATASET KEY FIELD=VALUE")
