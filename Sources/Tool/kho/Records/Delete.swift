@@ -117,10 +117,7 @@ struct DeleteCommand: AsyncParsableCommand {
     /// The dataset, if the caller may delete in it. A dry run or a question is refused where the deletion would be.
     private func writable(_ client: KhoClient) async throws(CommandError) -> DatasetDescription {
         let found = try await client.dataset(named: dataset, context: disclosure.context)
-        guard found.actions.contains(.write) else {
-            await client.report(MissingRight(.write), in: found.code, context: disclosure.context)
-            throw CommandError(found.pause(of: .write) ?? WireError(.denied), target: "dataset \(dataset)")
-        }
+        try await client.requireWriting(of: found, context: disclosure.context)
         return found
     }
 

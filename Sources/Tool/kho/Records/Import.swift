@@ -170,10 +170,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     private func described(by client: KhoClient) async throws -> DatasetDescription {
         let found = try await client.dataset(named: dataset, remedy: .datasetMayBeNew)
-        guard dryRun || found.actions.contains(.write) else {
-            await client.report(MissingRight(.write), in: found.code)
-            throw CommandError(found.pause(of: .write) ?? WireError(.denied), target: "dataset \(dataset)")
-        }
+        if !dryRun { try await client.requireWriting(of: found) }
         do throws(KhoError) { return try await client.describeForImport(found.id) } catch { throw CommandError(error) }
     }
 

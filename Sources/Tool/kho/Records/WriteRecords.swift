@@ -124,3 +124,12 @@ struct UpdateCommand: AsyncParsableCommand {
 
     func run() async throws { try await writing.write(.update, fields.arguments) }
 }
+
+extension KhoClient {
+    /// Throws what a node would answer to a write, unless the caller may write in the dataset. A node logs the refusal.
+    func requireWriting(of dataset: DatasetDescription, context: RequestContext? = nil) async throws(CommandError) {
+        guard !dataset.actions.contains(.write) else { return }
+        await report(MissingRight(.write), in: dataset.code, context: context)
+        throw CommandError(dataset.pause(of: .write) ?? WireError(.denied), target: "dataset \(dataset.code)")
+    }
+}
