@@ -12,6 +12,7 @@ extension ProcessTests {
         try full.configure(try full.small.query) { $0 + "map_size = \"\(FillingCluster.mebibytes)MiB\"\n" }
         try await full.fill()
         let health: String = try await full.expectService()
+        #expect(health.contains("writes are refused: n2 is low on space"), "\(health)")
         #expect(health.contains("n2 has filled"), "\(health)")
         #expect(!health.contains("n1 is low"), "\(health)")
 
@@ -42,7 +43,9 @@ extension ProcessTests {
             try full.configure(node) { $0.replacing(/\ndata = .*/, with: "\ndata = \"\(disk)/\(node.name)\"") }
         }
         try await full.fill()
-        _ = try await full.expectService()
+        let health: String = try await full.expectService()
+        // Either node may lack the room for the refused batch, by the free pages in its file.
+        #expect(health.contains(/writes are refused: (the leader n1|n2) is low on space/), "\(health)")
 
         try #require(mount("tmpfs", disk, "tmpfs", UInt(MS_REMOUNT), "size=\(2 * mebibytes)m") == 0, "errno \(errno)")
         try await full.small.succeed(["import", "people", "-f", try full.file(999, rows: 500), "--exact"], as: "owner")
@@ -115,7 +118,6 @@ extension ProcessTests {
     /// Expects what a full cluster still does, and returns what health says.
     func expectService() async throws -> String {
         let health: String = try small.cluster.run(["cluster", "health"]).output
-        #expect(health.contains("writes are refused: n2 is low on space"), "\(health)")
         let get: [String] = ["get", "people", "first"]
         #expect(try await small.succeed(get, as: "reader").contains("private"))
         try await apply("{kind: agreement, code: g, fields: [b]}")

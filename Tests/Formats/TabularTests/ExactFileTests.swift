@@ -51,7 +51,9 @@ import Testing
         ("cccd\n", "column \"ho_ten\" is missing, and the field is required"),
     ])
     func aWrongHeaderEndsTheImport(text: String, message: String) {
-        #expect(throws: FileRefusal(message, line: 1)) { try csv(text) }
+        var refusal = FileRefusal(message, line: 1)
+        refusal.unknownField = text.contains("ngay_sin\n") ? "ngay_sin" : nil
+        #expect(throws: refusal) { try csv(text) }
     }
 
     @Test func everyMistakeOfARecordIsNamedWithoutItsValue() throws {
