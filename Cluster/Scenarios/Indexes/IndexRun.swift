@@ -76,13 +76,16 @@ import KhoClient
         await stage.ask(.indexList, nodes, IndexListRequest(dataset: Licences.code))
     }
 
-    /// Waits until every member has more entries than the leader has now, or has built all. So kills that come faster
-    /// than a node recovers cannot starve the build, and a build that is stuck ends the run.
+    /// Waits until the build has done another hundredth of the records on every member, or has ended. So kills that
+    /// come faster than a node recovers or a new leader sorts cannot starve it, and a build that is stuck ends the run.
     func awaitProgress() async throws {
-        let before = entries
-        try await stage.wait(for: "every node to get beyond \(before) entries", seconds: Self.patienceSeconds) {
+        let (goal, writesBefore) = (entries + Int64(build.records / 100), load.writes)
+        try await stage.wait(for: "the build to get beyond \(goal) entries", seconds: Self.patienceSeconds) {
             let advanced = await indexes(on: stage.members).count { _, all in
-                all.reduce(0) { $0 + $1.entries } > before || !all.isEmpty && all.allSatisfy { $0.state != .building }
+                // A write may add an entry to each index, also while the build stands still.
+                let written = Int64((load.writes - writesBefore) * all.count)
+                return all.reduce(-written) { $0 + $1.entries } > goal
+                    || !all.isEmpty && all.allSatisfy { $0.state != .building }
             }
             return advanced == stage.members.count
         }
