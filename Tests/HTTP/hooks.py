@@ -6,10 +6,13 @@ import math
 import re
 
 import schemathesis
+from hypothesis import strategies
 
 INVALID_BUT_TAKEN, VALID_BUT_REFUSED, UNDECLARED_METHOD, OTHER_METHODS_ALLOWED = "ST201", "ST202", "ST204", "ST205"
 WRITES = {"PUT", "PATCH", "DELETE"}
 excused = collections.Counter()
+# Files are drawn as text: schemathesis' own validator fails at times on the wrapper that it has for bytes.
+schemathesis.openapi.format("binary", strategies.text())
 
 
 @schemathesis.hook
