@@ -25,7 +25,9 @@ import Testing
         let harmless: String = #"mv "$0" "$0.x"; mv "$0.x" "$0"; chmod -R g-r "$0"; rm -f "$0/q1/data/stamp""#
         #expect(try !restart(after: #"cp -a "$0" "$0.copy"; "# + harmless).contains("is a copy"))
         #expect(try user.run("audit", "-o", "json").output.contains(#""complete": true"#))
-        #expect(try restart(after: putBack).contains("in force again"))
+        let warnings: String = try restart(after: putBack)
+        #expect(warnings.contains("erased since come back"))
+        #expect(warnings.contains("in force again"))
         #expect(try !restart(after: "true").contains("is a copy"))
         let told: CommandResult = try answer()
         #expect(told.status == 2)

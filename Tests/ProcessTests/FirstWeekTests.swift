@@ -68,6 +68,11 @@ extension ProcessTests {
         #expect(mistakes.map(\.status) == [78, 77, 78, 78])
         for mistake in mistakes { #expect(mistake.errors.contains("a query node's client port")) }
 
+        // It runs, so starting it is no remedy.
+        let silent: CommandResult = try user.run(
+            "status", "--admin-endpoints", "127.0.0.1:\(StartedFolder.freePorts())")
+        #expect(silent.errors.contains("try: kho context show"), "\(silent.errors)")
+
         try user.expect(user.run("stop", user.path))
         #expect(try user.run("status").errors.contains("try: kho start '"))
         #expect(try user.run("count", "d", "--context", "owner").errors.contains("try: kho start '"))

@@ -57,8 +57,8 @@ struct CopyCheck {
         StandardStreams.warn("\(layout.storage.data) is a copy: it lacks any writes and acts after it was made")
         StandardStreams.warn(
             """
-            rights and certificates that were revoked after this data are in force again: revoke them before clients \
-            connect
+            records that were erased since come back, and rights and certificates that were revoked are in force \
+            again: erase and revoke them before clients connect
             """)
     }
 

@@ -33,11 +33,14 @@ package struct ServiceAdvice: Sendable {
         guard let folder else {
             return "kho context show for the addresses in use, and systemctl status khod on the nodes"
         }
+        if Self.isRunning(folder) {
+            return "kho context show for the addresses in use, and tail \(shell: folder)/*.log"
+        }
         let contexts: ContextFile? = try? ContextFile.load(Settings.requiredContextFile())
-        if !Self.isRunning(folder), let (name, other) = Self.runningStart(among: contexts?.contexts ?? []) {
+        if let (name, other) = Self.runningStart(among: contexts?.contexts ?? []) {
             return "kho context use \(name) for \(shell: other), which runs; or kho start \(shell: folder) --background"
         }
-        return "kho start \(shell: folder) --background; if it runs already, kho context show for the addresses in use"
+        return "kho start \(shell: folder) --background; tail \(shell: folder)/*.log shows why it stopped"
     }
 
     /// The administrator's context of a folder that runs, and that folder.
