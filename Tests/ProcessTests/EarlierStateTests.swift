@@ -28,6 +28,7 @@ import Testing
         let warnings: String = try restart(after: putBack)
         #expect(warnings.contains("erased since come back"))
         #expect(warnings.contains("in force again"))
+        #expect(try Files.text(user.path + "/n1.log").contains("repeat later erasures"))
         #expect(try !restart(after: "true").contains("is a copy"))
         let told: CommandResult = try answer()
         #expect(told.status == 2)

@@ -215,7 +215,9 @@ import Testing
         for line in [undo, "archive writes --dataset people", "archive list", "archive verify"] {
             #expect(try kho(line, status: 2).errors.contains("a history that the cluster has lost"))
         }
-        #expect(try kho("cluster health", status: 2).output.contains("rename that folder"))
+        let health: String = try kho("cluster health", status: 2).output
+        #expect(health.contains("erasures and revocations are undone"))
+        #expect(health.contains("rename that folder"))
 
         try restart(after: #"mv "$0/archive" "$0/archive.lost""#)
         try await waitForHealthyArchive()

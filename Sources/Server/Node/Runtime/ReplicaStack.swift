@@ -142,7 +142,13 @@ final class ReplicaStack: AdministeredStack {
         let clock = DisclosureClock()
         audit.compareClock { [weak store] in store?.applied.time.milliseconds }
         gaps = GapLedger(configuration, identity: identity, store: store, replica: replica) { clock.now }
-        if gaps.isOfCopy { logger.warning("the data directory is a copy: it lacks what happened after it was made") }
+        if gaps.isOfCopy {
+            logger.warning(
+                """
+                the data directory is a copy: it lacks what happened after it was made; if all nodes were put back, \
+                repeat later erasures and revocations before clients connect
+                """)
+        }
         disclosures = Self.openDisclosures(
             configuration, store: store, clock: clock, end: gaps.end, audit: audit, logger: logger)
         let timekeeper = DisclosureTimekeeper(clock: clock, store: store, replica: replica, loop: loops.peers.next())

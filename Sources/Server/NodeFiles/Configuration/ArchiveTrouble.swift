@@ -19,7 +19,9 @@ package struct ArchiveTrouble: Error, Equatable, Sendable, CustomStringConvertib
             let remedy: String =
                 configuration.archive?.hasOutbox == true
                 ? "give the cluster a new id with kho node recover" : "rename that folder to begin a new archive"
-            description = "the pieces in \(folder) end at index \(index) of a history that the cluster lost: \(remedy)"
+            description =
+                "the pieces in \(folder) end at index \(index) of a history that the cluster lost, "
+                + "so its erasures and revocations are undone: repeat them before clients connect, and \(remedy)"
         case .disk(let error) where error.errno == ENOSPC:
             let least: Int = configuration.archiveFreeBytesMin
             let needed: String = ByteSize.text(least + Limits.archiveMarginBytes(least))
