@@ -385,8 +385,8 @@ let testTargets: [Target] = [
     tests(
         "Tests/Tool/ConsoleTests",
         uses: [
-            "Console", "Inference", "Reports", "Localization", "Tabular", "Wire", "Catalogue", "Records", "JSON",
-            "Core", "TestSeed",
+            "LocalCluster", "Console", "Inference", "Reports", "Localization", "Tabular", "Wire", "Catalogue",
+            "Records", "JSON", "Core", "TestSeed",
         ]),
     tests(
         "Tests/Tool/UndoTests",

@@ -1,4 +1,5 @@
 import AdminClient
+import Console
 import Core
 import DemoData
 import Glibc
@@ -28,8 +29,7 @@ private let remains = Mutex<(pids: [Int32], mounts: [String], folder: TemporaryF
 
 private func removeRemains() {
     let (pids, mounts, folder) = remains.withLock { $0 }
-    for pid in pids { kill(pid, SIGKILL) }
-    for pid in pids { waitpid(pid, nil, 0) }
+    ChildProcesses.destroy(pids)
     // Those that a test that failed left.
     for path in mounts { umount(path) }
     folder?.remove()

@@ -104,6 +104,16 @@ stop() {
     done
 }
 
+# Fails with the nodes' logs if one of them has ended by itself.
+all_running() {
+    local name status=0
+    for name in "${!nodes[@]}"; do
+        if kill -0 "${nodes[$name]}" 2>/dev/null; then continue; fi
+        wait "${nodes[$name]}" || status=$?
+        failed "$name has ended with $status"
+    done
+}
+
 # Repeats a command for at most a minute, until it succeeds.
 until_done() {
     local end=$((SECONDS + 60))

@@ -46,9 +46,8 @@ package final class CommandStage: Sendable {
     /// Kills the processes, removes the folder, ends the process.
     package func end(_ status: Int32) -> Never {
         let (pids, folder) = state.withLock { ($0.pids, $0.folder) }
-        for pid in pids { kill(pid, SIGKILL) }
         // A process that still writes would keep its folder from going.
-        for pid in pids { waitpid(pid, nil, 0) }
+        ChildProcesses.destroy(pids)
         if let folder { FileAccess.removeTree(folder) }
         exit(status)
     }
