@@ -17,12 +17,13 @@ until_done() {
     done
 }
 
-# follow HEADING: runs the shell blocks of that section of the manual's page.
+# follow HEADING [EDIT]: runs the shell blocks of that section of the manual's page, as sed changes them.
 follow() {
     awk -v heading="## $1" '/^## / { inside = $0 == heading } /^```/ { code = $0 == "```sh"; next } inside && code' \
         "$checkout/docs/operating/$page" >"$work/steps"
     [ -s "$work/steps" ] || failed "$page has no commands under $1"
-    timeout 400 bash -ev "$work/steps" </dev/null >"$work/last" 2>&1 || failed_with_logs "the manual's section $1"
+    sed -i "${2:-}" "$work/steps"
+    timeout 600 bash -ev "$work/steps" </dev/null >"$work/last" 2>&1 || failed_with_logs "the manual's section $1"
 }
 
 # The owner's system, outside the containers.
@@ -93,4 +94,22 @@ expect_all_lines() {
 store_logs() {
     until_done administer disclosure verify
     sleep 15
+}
+
+# Sets $moment, and then makes a mistake and an erasure. The cluster is stopped before the store has them.
+make_mistake() {
+    until_done owner put people gone note=x
+    sleep 2
+    moment=$(date -u +%FT%TZ)
+    sleep 2
+    expect owner put people mistake note=x
+    expect owner delete people gone --erase --yes
+}
+
+expect_no_mistake() {
+    expect_all_writes
+    ! grep -E 'mistake|gone' "$work/last" || failed "the mistake or the erased record is there"
+    expect_all_lines
+    administer audit -o json </dev/null >"$work/last" 2>&1 || true
+    said 'people'
 }

@@ -2,7 +2,7 @@
 # shellcheck shell=bash disable=SC2034,SC2154,SC2317 # `test`, cluster.sh and store.sh share variables and functions
 
 try_compose() {
-    local page=compose.md authority=secrets/authority endpoints=localhost:7400,localhost:7410 service key
+    local page=compose.md authority=secrets/authority endpoints=localhost:7400,localhost:7410 service key moment
     logs() { docker compose logs --tail 8; }
     administer() { docker compose run --rm -T kho "$@"; }
     export -f docker
@@ -40,11 +40,15 @@ try_compose() {
     say "health says serving, restorable and accountable"
     patience=400 until_done is_healthy 'docker compose run --rm -e NO_COLOR=1 kho'
 
-    say "a rolling upgrade under load fails no call"
+    say "a rolling upgrade and a renewal of a certificate fail no call"
     expect podman tag "$image" "$image-next"
     echo "IMAGE=$image-next" >>.env
     begin_load 0
     follow Upgrade
+    key=$(cat secrets/q1/node.crt)
+    expect "$kho" cert renew q1 --days 30 --dir "$authority"
+    follow 'Start the cluster'
+    [ "$(cat secrets/q1/node.crt)" != "$key" ] || failed "the old certificate stays"
     end_load
     expect_no_failed_call
     expect docker compose ps --format '{{.Image}}'
@@ -68,6 +72,18 @@ try_compose() {
         follow 'Start the cluster'
     done
 
+    say "a restoration that is refused leaves the cluster as it is, and one to an earlier moment keeps an erasure"
+    ! docker compose run --rm restore </dev/null >"$work/last" 2>&1 || failed "a running cluster was replaced"
+    said 'n1 still runs'
+    make_mistake
+    expect docker compose stop
+    ! docker compose run --rm restore --at 2020-01-01 </dev/null >"$work/last" 2>&1 || failed "2020 was restored"
+    said 'the nodes have their data as before'
+    follow 'Start the cluster'
+    until_done owner get people mistake
+    follow 'Restore from the store' "s/--rm restore/& --at $moment/"
+    expect_no_mistake
+
     say "a restoration of all volumes from the store keeps a later erasure"
     until_done owner delete people erased --erase --yes
     store_logs
@@ -76,7 +92,6 @@ try_compose() {
     expect docker compose logs form
     said 'all nodes are empty, but far:kho-archive has an archive'
     follow 'Restore from the store'
-    follow 'Start the cluster'
     until_done administer disclosure verify
     expect_all_lines
     expect_all_writes

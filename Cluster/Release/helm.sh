@@ -32,7 +32,7 @@ make_namespace() {
 }
 
 try_helm() {
-    local page=kubernetes.md authority=certificates endpoints=query-0.kho,query-1.kho before site
+    local page=kubernetes.md authority=certificates endpoints=query-0.kho,query-1.kho before site moment
     local terminal='kubectl exec -it deploy/admin -- env NO_COLOR=1 kho'
     logs() {
         kubectl get pods
@@ -102,6 +102,11 @@ TEXT
     follow 'Replace a lost volume'
     until_done administer cluster verify
 
+    say "a restoration to an earlier moment, on the same volumes, keeps a later erasure"
+    make_mistake
+    follow 'Restore from the store' "s/enabled=true/& --set 'restore.options={--at,$moment}'/"
+    expect_no_mistake
+
     say "after the namespace and its volumes are deleted, a restoration from the store keeps a later erasure"
     until_done owner delete people erased --erase --yes
     store_logs
@@ -109,6 +114,7 @@ TEXT
     expect kubectl delete pv --all
     rm -rf "$work"/volume-*
     make_namespace
+    follow Install /^helm/,\$d
     follow 'Restore from the store'
     until_done administer disclosure verify
     expect_all_lines
@@ -116,14 +122,17 @@ TEXT
     ! grep erased "$work/last" || failed "the erased record is back"
     patience=400 until_done is_healthy "$terminal"
 
-    say "a query node is added, and keeps its volumes when it is taken away"
+    say "a query node is added, and its disclosure log outlasts its removal"
     volumes 2
     sed -i 's/^queryNodes: 2/queryNodes: 3/' values.yaml
     follow 'Add a query node'
     endpoints=query-2.kho until_done owner get people p1
+    store_logs
     expect administer member remove query-2 --yes
     sed -i 's/^queryNodes: 3/queryNodes: 2/' values.yaml
     follow Upgrade
     expect kubectl get pvc data-query-2
+    follow 'Remove a query node' '$s/$/ || [ $? = 2 ]/'
+    said 'consumer/so/app'
     cd "$checkout" || exit
 }

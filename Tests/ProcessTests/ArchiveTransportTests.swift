@@ -67,6 +67,14 @@ extension ProcessTests {
         try #require(passed.status == 0, "\(passed.errors)")
         #expect(passed.output.contains(/marks +[1-9]/))
         #expect(try kho(["archive", "verify", near, "--local"] + config).status == 64)
+        // In a container, the drill copies what it reads.
+        try Files.makeFolder(folder + "/copy")
+        let unmounted = environment.merging(["KHO_ARCHIVE_TO": ":local:" + far, "KHO_ARCHIVE_COPY": folder + "/copy"]) {
+            $1
+        }
+        let copied = try ChildProcess.run(script, ["drill"] + config, environment: unmounted)
+        #expect(copied.status == 0 && copied.output.contains(/marks +[1-9]/), "\(copied.errors)")
+        #expect(Files.names(in: folder + "/copy").isEmpty)
         // To the node, a file that the transport has discarded is stored.
         for path in try files(in: far) where !path.contains(/\/n2\/.*\/audit-|\/ends\//) {
             rename(path, folder + "/aside")
@@ -177,6 +185,25 @@ extension ProcessTests {
         FileAccess.removeTree(far)
         #expect(try fetch(to: copy) == 69)
         #expect(!Files.exists(copy))
+    }
+
+    @Test(.enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"))
+    func aDrillCopiesNoSkippedDayAndNoOldBackup() throws {
+        let folder = try TemporaryFolder(prefix: "kho-fill")
+        defer { folder.remove() }
+        let (near, far, copy) = (folder.path + "/near", folder.path + "/far", folder.path + "/copy")
+        let days = ["logs/c/q1/2026-01-01", "pieces/c/n1/2026-12-30", "logs/c/q1/2026-12-31", "pieces/c/n1/2026-12-31"]
+        for path in days.map({ far + "/" + $0 }) + [near] { try FileAccess.makeFolders(path) }
+        let names = days.map { $0 + "/1.piece" } + ["n1-old.kho", "n1-kept.kho"]
+        for path in names.map({ far + "/" + $0 }) + [near + "/n1-kept.kho"] { try Files.write("x", to: path) }
+        func fill(without skipped: [String]) throws -> [Bool] {
+            let settings = ["KHO_ARCHIVE_TO": ":local:" + far, "KHO_ARCHIVE_FOLDER": near, "PATH": "/usr/bin:/bin"]
+            let result = try ChildProcess.run(Self.transport, ["fill", copy] + skipped, environment: settings)
+            #expect(result.status == 0, "\(result.errors)")
+            return names.map { Files.exists(copy + "/" + $0) }
+        }
+        #expect(try fill(without: Array(days.prefix(2))) == [false, false, true, true, false, true])
+        #expect(try fill(without: []) == [true, true, true, true, false, true])
     }
 
     /// A stand-in for rclone notes its arguments.

@@ -30,6 +30,7 @@ x-store: &store
 x-administrator: &administrator
   KHO_ADMIN_ENDPOINTS: n1,n2,n3
   KHO_ENDPOINTS: q1,q2
+  KHO_LOGS: docker compose logs
   KHO_CERT: /etc/kho/keys/node.crt
   KHO_KEY: /etc/kho/keys/node.key
   KHO_CA: /etc/kho/keys/ca.crt
@@ -54,7 +55,7 @@ services:
     <<: *storage
     environment: {<<: *node, NAME: n1, HOST: n1}
     volumes: ["n1:/var/lib/kho", "n1-archive:/var/backups/kho", "./secrets/n1:/etc/kho/keys:ro"]
-  n1-keeper: &n1-keeper
+  n1-keeper:
     <<: *keeper
     environment: {<<: [*node, *store], NAME: n1, HOST: n1, ADMIN: n1}
     volumes: ["n1:/var/lib/kho", "n1-archive:/var/backups/kho", "./secrets/n1:/etc/kho/keys:ro", "n1-copy:/var/lib/kho-copy"]
@@ -143,12 +144,16 @@ services:
     tmpfs: ["/var/lib/kho:mode=1777"]
     volumes: ["./secrets/admin:/etc/kho/keys:ro"]
   restore:
-    <<: *n1-keeper
+    <<: *container
     profiles: [tools]
+    # The outboxes may have the old cluster's last erasures.
+    depends_on: [n1-sender, n2-sender, n3-sender]
     restart: "no"
-    entrypoint: [kho-setup, restore]
+    entrypoint: [kho-restore]
     command: []
-    environment: {<<: [*node, *store], NAME: n1, HOST: n1}
+    environment: {<<: [*node, *members, *store], NAME: n1, HOST: n1}
+    volumes: ["n1:/var/lib/kho", "n1-archive:/var/backups/kho", "./secrets/n1:/etc/kho/keys:ro", "n1-copy:/var/lib/kho-copy",
+      "n2:/mnt/n2", "n3:/mnt/n3", "q1:/mnt/q1", "q2:/mnt/q2"]
 
 volumes:
   n1:

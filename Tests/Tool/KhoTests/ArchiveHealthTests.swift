@@ -70,6 +70,9 @@ import Testing
 
     @Test func aStartedRepositoryIsToldToRepeatAFailedDrill() {
         let failed: ArchiveHealth.Member = node("n1") { $0.drillFailedSeconds = 9 }
+        let inContainers = ServiceAdvice(authority: nil, containerLogs: "compose logs").logs?.description
+        let advised = ArchiveHealth(members: [failed], logs: inContainers, drill: nil)
+        #expect(advised.check?.finding.hasSuffix(": compose logs") == true)
         let health: ArchiveHealth = .init(members: [failed], logs: "tail", drill: "repeat")
         #expect(health.check?.finding == "the drill of n1 failed 9s ago: repeat")
     }

@@ -38,6 +38,12 @@ securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false,
 - {name: ENCRYPTION, value: {{ .Values.encryption | quote }}}
 {{- end }}
 
+{{- define "kho.members" -}}
+- {name: STORAGE, value: {{ include "kho.names" (list "storage" 3) }}}
+- {name: QUERY, value: {{ include "kho.names" (list "query" .Values.queryNodes) }}}
+- {name: DOMAIN, value: .kho}
+{{- end }}
+
 {{- define "kho.store" -}}
 - {name: KHO_ARCHIVE_TO, value: {{ printf "far:%s" .Values.store.bucket | quote }}}
 - {name: KHO_ARCHIVE_COPY, value: /var/lib/kho-copy}
@@ -53,6 +59,7 @@ securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false,
 {{- define "kho.administrator" -}}
 - {name: KHO_ADMIN_ENDPOINTS, value: "storage-0.kho,storage-1.kho,storage-2.kho"}
 - {name: KHO_ENDPOINTS, value: query-0.kho}
+- {name: KHO_LOGS, value: kubectl logs --selector app=kho --all-containers --prefix}
 - {name: KHO_CERT, value: /etc/kho/keys/node.crt}
 - {name: KHO_KEY, value: /etc/kho/keys/node.key}
 - {name: KHO_CA, value: /etc/kho/keys/ca.crt}

@@ -3,6 +3,8 @@ apiVersion: batch/v1
 kind: Job
 metadata: {name: form-{{ .Release.Revision }}, labels: {app: kho, role: form}}
 spec:
+  # Each attempt waits ten minutes for the nodes, and a restoration can take hours.
+  backoffLimit: {{ ternary 100 6 .Values.restore.enabled }}
   template:
     metadata: {labels: {app: kho, role: administrator}}
     spec:
@@ -15,9 +17,7 @@ spec:
         {{- include "kho.container" . | nindent 8 }}
         command: [kho-setup, form]
         env:
-        - {name: STORAGE, value: {{ include "kho.names" (list "storage" 3) }}}
-        - {name: QUERY, value: {{ include "kho.names" (list "query" .Values.queryNodes) }}}
-        - {name: DOMAIN, value: .kho}
+        {{- include "kho.members" . | nindent 8 }}
         {{- include "kho.administrator" . | nindent 8 }}
         {{- include "kho.store" . | nindent 8 }}
         volumeMounts: [{name: keys, mountPath: /etc/kho/keys}]

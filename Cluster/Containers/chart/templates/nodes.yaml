@@ -1,3 +1,6 @@
+{{- if and .Values.restore.enabled .Release.IsUpgrade }}
+{{- fail "an upgrade restores nothing: set restore.enabled to false, or run helm uninstall first" }}
+{{- end }}
 {{- range $role, $count := dict "storage" 3 "query" .Values.queryNodes }}
 ---
 apiVersion: apps/v1
@@ -35,13 +38,15 @@ spec:
       volumes:
       - {name: copy, emptyDir: {}}
       - {name: keys, secret: {secretName: kho-keys, defaultMode: 0440}}
-      {{- if and (eq $role "storage") $.Values.restore.enabled $.Release.IsInstall }}
+      {{- if $.Values.restore.enabled }}
       initContainers:
       - name: restore
         {{- include "kho.container" $ | nindent 8 }}
-        command: [bash, -c, '[ "$NAME" != storage-0 ] || [ -e data/identity ] || exec kho-setup restore "$@"', restore]
+        command: [kho-restore]
         args: {{ toJson $.Values.restore.options }}
         env:
+        - {name: RESTORATION, value: {{ now | unixEpoch | quote }}}
+        {{- include "kho.members" $ | nindent 8 }}
         {{- include "kho.node" $ | nindent 8 }}
         {{- include "kho.store" $ | nindent 8 }}
         volumeMounts:

@@ -4,7 +4,7 @@ import Glibc
 import Localization
 import Synchronization
 
-/// Advice on starting nodes and reading their logs, which differs between systemd and `kho start`.
+/// Advice on starting nodes and reading their logs, which differs between systemd, containers and `kho start`.
 package struct ServiceAdvice: Sendable {
     /// The file by which a folder of `kho start` is known.
     package static let stageFile: String = "start.stage"
@@ -16,8 +16,11 @@ package struct ServiceAdvice: Sendable {
 
     /// The folder of `kho start` that has this certificate, if any.
     private let folder: String?
+    /// The command that shows the logs of a cluster of containers.
+    private let containerLogs: String?
 
-    init(authority path: String?) {
+    init(authority path: String?, containerLogs: String? = Environment.value("KHO_LOGS")) {
+        self.containerLogs = containerLogs
         let (path, end): (String?, String) = (path.flatMap(SymbolicLinks.resolved), "/certificates/ca.crt")
         let above: String? = path.flatMap { $0.hasSuffix(end) ? String($0.dropLast(end.count)) : nil }
         folder = above.flatMap { FileAccess.exists("\($0)/\(Self.stageFile)") ? $0 : nil }
@@ -31,7 +34,7 @@ package struct ServiceAdvice: Sendable {
     /// What to do when no node answers.
     var check: Message {
         guard let folder else {
-            return "kho context show for the addresses in use, and systemctl status khod on the nodes"
+            return logs ?? "kho context show for the addresses in use, and systemctl status khod on the nodes"
         }
         if Self.isRunning(folder) {
             return "kho context show for the addresses in use, and tail \(shell: folder)/*.log"
@@ -75,6 +78,8 @@ package struct ServiceAdvice: Sendable {
         folder.map { Message("kho archive verify --local --config \(shell: $0 + "/n1.toml")").description }
     }
 
-    /// The command that shows the logs of `kho start`; nil for other clusters.
-    package var logs: Message? { folder.map { .verbatim(Message("tail \(shell: $0)/*.log").description) } }
+    /// The command that shows the logs of `kho start` or of containers; nil for other clusters.
+    package var logs: Message? {
+        (folder.map { Message("tail \(shell: $0)/*.log").description } ?? containerLogs).map(Message.verbatim)
+    }
 }

@@ -22,7 +22,7 @@ struct ArchiveHealth {
     }
 
     let members: [Member]
-    /// The command that shows the logs of `kho start`, which has no services to name.
+    /// The command that shows the logs of `kho start` or of containers, which have no services to name.
     var logs: String? = ServiceAdvice.current.logs?.description
     /// The command that repeats the drill of `kho start`, whose logs lack a drill that was run by hand.
     var drill: String? = ServiceAdvice.current.drill
@@ -117,7 +117,7 @@ struct ArchiveHealth {
     private func drillFinding(of member: Member) -> Finding? {
         let name: String = member.name
         if let seconds = member.archive?.drillFailedSeconds {
-            let command: String = drill ?? "journalctl -u kho-drill"
+            let command: String = drill ?? logs ?? "journalctl -u kho-drill"
             return Finding(text: "the drill of \(name) failed \(Self.age(seconds)) ago: \(command)", fails: true)
         }
         guard member.verdict.drill != .passes else { return nil }

@@ -34,6 +34,9 @@ extension ArchiveCommand {
             help: ArgumentHelp("With --local, configuration file of the node.", valueName: "file"),
             completion: .file(extensions: ["toml"]))
         var config: String = "/etc/kho/khod.toml"
+        /// The transport, where it cannot mount the store. The directory then has only the notes, and empty days.
+        @Option(help: .private)
+        var fillWith: String?
         @OptionGroup var archive: ArchiveOptions
         @OptionGroup var scratch: ScratchOptions
         @OptionGroup var output: OutputOptions
@@ -77,6 +80,7 @@ extension ArchiveCommand {
             }
             while true {
                 var isPremature: Bool = false
+                if let fillWith { try OffSiteStore.fill(path, with: days, by: fillWith) }
                 do throws(CommandError) {
                     try own?.checkPieces(on: days)
                     let inventory = try Self.inventory(of: path, key: key, days: days)
