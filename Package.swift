@@ -193,7 +193,8 @@ let product: [Target] = [
     module(
         "Sources/Server/Gate",
         uses: [
-            "Reads", "Disclosures", "Store", "Wire", "Access", "Catalogue", "Records", "Cryptography", "JSON", "Core",
+            "Reads", "Replica", "Disclosures", "Store", "Wire", "Access", "Catalogue", "Records", "Cryptography", "JSON",
+            "Core",
         ]),
     module("Sources/Server/Reads", uses: ["Store", "Wire", "Access", "Records", "Core"]),
 
@@ -210,7 +211,9 @@ let product: [Target] = [
         "Sources/Storage/Replay", uses: ["Archive", "Backup", "Store", "Catalogue", "Records", "Cryptography", "Core"]),
     module("Sources/Storage/Archive", uses: ["Backup", "Store", "Records", "Cryptography", "Core"]),
     module("Sources/Storage/Backup", uses: ["Cryptography", "Compression", "Core"]),
-    module("Sources/Storage/Disclosures", uses: ["Records", "Cryptography", "Compression", "JSON", "Threads", "Core"]),
+    module(
+        "Sources/Storage/Disclosures",
+        uses: ["Records", "Cryptography", "Compression", "JSON", "Threads", "Core", "CStatx"]),
     module("Sources/Storage/SegmentLog", uses: ["Core"], settings: strict),
     module("Sources/Storage/Store", uses: ["LMDB", "Access", "Catalogue", "Records", "Cryptography", "Core"]),
     module(

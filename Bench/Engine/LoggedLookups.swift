@@ -65,7 +65,8 @@ final class LoggedLookups: OutboxDelegate {
         let found: Int = try store.withReadView { view throws(StoreError) in
             (0..<Self.batch).count { (try? lookUp(requests[batch * Self.batch + $0], on: UInt32($0 + 1), view)) == 1 }
         }
-        guard found == Self.batch, gate.commit() else { throw EngineError("a lookup was not answered or not logged") }
+        guard found == Self.batch, !gate.isIdle else { throw EngineError("a lookup was not answered or not logged") }
+        gate.commit()
         var release: (@Sendable () -> Void)?
         while release == nil {
             mailbox.bell.sleep(nanoseconds: 1_000_000_000)

@@ -7,7 +7,7 @@ enum RequestSteps {
         ]),
         ("filter parsed, index chosen", ["ConditionParser", "FilterTemplate", "IndexPlanner", "PreparedLookup"]),
         ("index entries read", ["EntryBatch", "LookupBuffer", "ReadView.search", "ReadView.merge", "ReadView.race"]),
-        ("keys put together for the way down", ["LoopWorker.takeUpcoming", "RecordsAhead", "Lookahead.append"]),
+        ("keys put together for the way down", ["TurnScheduler.takeUpcoming", "RecordsAhead", "Lookahead.append"]),
         ("the way down LMDB's tree, waiting for its pages", ["PageTree", "Lookahead.fetch"]),
         ("masked, and sealed with a new checksum", ["RecordView.write", "RecordView.writeMasked", "MaskedRecord"]),
         ("checksum of the record, waiting for its bytes", ["RecordView.verify"]),
@@ -18,7 +18,7 @@ enum RequestSteps {
             "LoggedRead", "LoggedPlan", "HeadCache", "QuerySubject", "DisclosureBatch", "DailyCharges", "HeldAnswers", "Disclosures.",
         ]),
         ("frame of the answer", ["ByteWriter", "Outbox.appendPlainRecord"]),
-        ("one request after the other", ["LoopWorker.answer", "LoopWorker.serve", "Exchange", "GetHandler", "GetBatch"]),
+        ("one request after the other", ["RequestServer", "Exchange", "GetHandler", "GetBatch"]),
     ]
     /// What calls BoringSSL, whose own frames may be missing from a call chain.
     static let tls = [(step: opening, function: "TLSSocket.decrypt"), (step: sealing, function: "TLSSocket.send")]

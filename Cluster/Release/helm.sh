@@ -132,7 +132,7 @@ TEXT
     sed -i 's/^queryNodes: 3/queryNodes: 2/' values.yaml
     follow Upgrade
     expect kubectl get pvc data-query-2
-    follow 'Remove a query node' '$s/$/ || [ $? = 2 ]/'
+    follow 'Remove a query node' "\$s/\$/ || [ \$? = 2 ]/"
     said 'consumer/so/app'
     cd "$checkout" || exit
 }

@@ -19,3 +19,20 @@ static inline bool kho_storage_of(const char *path, kho_storage *storage) {
     *storage = (kho_storage){status.stx_attributes & STATX_ATTR_ENCRYPTED, status.stx_dev_major, status.stx_dev_minor};
     return true;
 }
+
+/// Which file it is, and its size.
+typedef struct {
+    unsigned long long device, inode;
+    long bytes;
+} kho_stamp;
+
+/// Examines a path, or the descriptor itself if the path is empty. It asks for no times: since Linux 6.13, reading them
+/// makes the next write update the inode, and the next sync write it.
+static inline bool kho_stamp_of(int descriptor, const char *path, kho_stamp *stamp) {
+    const int empty_path = 0x1000;  // AT_EMPTY_PATH
+    struct statx status;
+    if (syscall(SYS_statx, descriptor, path, *path ? 0 : empty_path, STATX_INO | STATX_SIZE, &status) != 0) return false;
+    unsigned long long device = (unsigned long long)status.stx_dev_major << 32 | status.stx_dev_minor;
+    *stamp = (kho_stamp){device, status.stx_ino, (long)status.stx_size};
+    return true;
+}

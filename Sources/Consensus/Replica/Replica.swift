@@ -139,7 +139,7 @@ package final class Replica: Sendable {
         let askedAt = context.host.now()
         barriers.confirm(by: lane) { [barriers, applyLane] answer in
             applyLane.noteInterest()
-            guard case let .confirmed(index) = answer else { return completion(answer == .applied ? .passed : .noQuorum) }
+            guard case let .confirmed(index) = answer else { return completion(answer == .noQuorum ? .noQuorum : .passed) }
             barriers.wait(for: index, askedAt: askedAt, completion)
         }
     }

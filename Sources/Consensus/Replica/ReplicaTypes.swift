@@ -87,9 +87,9 @@ package enum ReadBarrier: Equatable, Sendable {
 
 /// What the cluster has said to a read that need not wait for every entry.
 package enum ReadIndex: Equatable, Sendable {
-    /// The state here contains everything that was acknowledged before the read was asked for.
-    case applied
-    /// Nothing after this index was, but the state may lack entries up to it (`Replica.scope(through:snapshot:)`).
+    /// Nothing after this index was acknowledged before the read was asked for, and the state here contains it.
+    case applied(LogIndex)
+    /// The same, but the state may lack entries up to it (`Replica.scope(through:snapshot:)`).
     case confirmed(LogIndex)
     /// As `ReadBarrier.noQuorum`.
     case noQuorum

@@ -64,6 +64,18 @@ final class DailyLimits {
         return allowances
     }
 
+    /// Whether more than a tenth of each of the plan's limits is left, also after the largest lookup. A dropped frame
+    /// stays charged, and must not cost a consumer its last records. Call it between turns.
+    func isFarFromLimits(_ plan: LoggedPlan, _ view: borrowing ReadView) -> Bool {
+        defer { currentTurn = nil }
+        guard let allowances = try? allowances(of: plan, view) else { return false }
+        return allowances.indices.allSatisfy { grant in
+            guard let allowance = allowances[grant], let account = plan.accounts[grant] else { return true }
+            let reserve = UInt64(plan.personal.rights[grant].recordsADay ?? 0) / 10 + UInt64(Limits.lookupEntries)
+            return charges.update(on: turn.day) { $0[account] } + reserve < allowance
+        }
+    }
+
     /// What other nodes' marks, and this node before its start, have charged to the agreement.
     private func marked(to code: String, on day: LocalDay, _ view: borrowing ReadView) throws(StoreError) -> UInt64 {
         let own: [UInt64] = log.numbers

@@ -45,6 +45,9 @@ final class DisclosureBatch {
     /// An estimate of the bytes that the lines will have in the file.
     var bytes: Int { lines.bytes + escapeBytes }
 
+    /// The id of the turn's first line.
+    var firstID: UInt64? { lines.firstID }
+
     /// Returns what the lines of a plan have in common.
     func logged(_ plan: AccessPlan, personal: PersonalData) -> LoggedPlan {
         heads.plan(plan, personal: personal, charges: limits.charges)

@@ -34,7 +34,7 @@ package final class DisclosureGate: @unchecked Sendable {
     let batch: DisclosureBatch
     /// An empty buffer that one scan's batch passes on to the next, so that it need not grow again.
     var spareRows: ByteWriter = ByteWriter()
-    private let log: DisclosureLog
+    let log: DisclosureLog
     private let execute: Executor
     private let backlogBytesMax: Int
     /// The ticket of `batch`.
@@ -69,6 +69,9 @@ package final class DisclosureGate: @unchecked Sendable {
 
     /// Whether so many lines wait for the disk that requests have to wait too.
     var hasBacklog: Bool { unsyncedBytes + batch.bytes >= backlogBytesMax }
+
+    /// Whether no line is open or waits for the disk.
+    package var isIdle: Bool { unsyncedBytes == 0 && batch.firstID == nil }
 
     /// Calls `retry` when the backlog has shrunk or the log has failed.
     package func afterBacklog(_ retry: @escaping () -> Void) { retries.append(retry) }
@@ -150,13 +153,12 @@ package final class DisclosureGate: @unchecked Sendable {
         outbox.newTicket = ticket
     }
 
-    /// Hands the batch to the log, at the end of a snapshot's use. Returns whether it had lines.
-    @discardableResult
-    package func commit() -> Bool {
-        guard condition != nil else { return false }
+    /// Hands the batch to the log, at the end of a snapshot's use.
+    package func commit() {
+        guard condition != nil else { return }
         condition = nil
         let (ticket, bytes, lines) = (openTicket, batch.bytes, batch.take())
-        guard !lines.isEmpty else { return false }
+        guard !lines.isEmpty else { return }
         openTicket += 1
         unsyncedBytes += bytes
         log.append(lines) { [self] isDurable in
@@ -168,7 +170,14 @@ package final class DisclosureGate: @unchecked Sendable {
                 release()
             }
         }
-        return true
+    }
+
+    /// Commits the lines of one request, and returns their receipt. Its frames stay in `outbox`, which has no socket.
+    func commitSpeculation(in outbox: Outbox) -> Receipt {
+        outbox.held.release(through: .max, into: &outbox.frames.bytes)
+        holding.removeAll { $0 === outbox }
+        defer { commit() }
+        return batch.firstID.map { Receipt(id: $0, ticket: openTicket) } ?? Receipt()
     }
 
     /// Hands the log what the plans have counted since the last call.

@@ -37,6 +37,8 @@ package struct TurnMetrics: Equatable, Sendable {
     /// Reads of records that were answered by a read lease, and behind a barrier. A step of a scan or a count is one, whatever came of it.
     package var leased = 0
     package var behindBarrier = 0
+    /// Reads that were made while their barrier was in flight.
+    package var speculated: Int = 0
     /// Large writes that did not begin as they came, so that small requests need not wait.
     package var largeWritesHeld = 0
     /// Turns after which the loop went on looking at its sockets before it slept.

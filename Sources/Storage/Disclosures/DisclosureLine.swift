@@ -13,6 +13,8 @@ package struct DisclosureLine: Equatable, Sendable {
         case searched
         /// All reads of a principal in a dataset, in at most ten minutes.
         case counts
+        /// The answer with this id was never sent, so its lines are void. They stay charged.
+        case dropped
 
         /// `DisclosureLine.charge` of a line with so many keys.
         func charge(keys: Int) -> UInt64 { self == .read ? UInt64(keys) : self == .asked ? 1 : 0 }

@@ -70,6 +70,8 @@ extension DisclosureLog {
         package var freeBytes: Int?
         /// Keys of `read` lines since the opening, without those that were not found.
         package var records: UInt64 = 0
+        /// `dropped` lines since the opening.
+        package var dropped: UInt64 = 0
         package var syncs = TimeHistogram()
         /// Since when lines have had no mark in the cluster, in milliseconds since 1970.
         package var unmarkedSince: Int64?

@@ -1,3 +1,4 @@
+import CStatx
 import Core
 import Glibc
 
@@ -20,8 +21,8 @@ extension Disk {
             guard try exists(path) else { return nil }
             return FileStamp(bytes: isFolder ? 0 : try open(path, .read).size())
         }
-        var status: stat = stat()
-        if stat(path, &status) == 0 { return FileStamp(status) }
+        var status = kho_stamp()
+        if kho_stamp_of(AT_FDCWD, path, &status) { return FileStamp(status) }
         guard errno == ENOENT else { throw DiskError("examine", path, errno) }
         return nil
     }
@@ -30,17 +31,16 @@ extension Disk {
 extension FileStamp {
     /// The stamp of an open file, whatever its name is by now.
     init(of file: any OpenFile) throws(DiskError) {
-        var status: stat = stat()
+        var status = kho_stamp()
         if let descriptor = (file as? SystemFile)?.descriptor {
-            guard fstat(descriptor, &status) == 0 else { throw DiskError("examine", file.path, errno) }
+            guard kho_stamp_of(descriptor, "", &status) else { throw DiskError("examine", file.path, errno) }
         } else {
-            status.st_size = try file.size()
+            status.bytes = try file.size()
         }
         self.init(status)
     }
 
-    fileprivate init(_ status: stat) {
-        self.init(
-            identity: Identity(device: UInt64(status.st_dev), inode: UInt64(status.st_ino)), bytes: status.st_size)
+    fileprivate init(_ status: kho_stamp) {
+        self.init(identity: Identity(device: status.device, inode: status.inode), bytes: status.bytes)
     }
 }

@@ -32,6 +32,8 @@ package struct LineBatch: Sendable {
 
     /// Whether it has no line.
     package var isEmpty: Bool { lines.isEmpty }
+    /// The id of its first line.
+    package var firstID: UInt64? { lines.first?.id }
     /// About the bytes that the lines will have in the file, without the escapes of keys and persons.
     package var bytes: Int { headBytes + details.count + texts.bytes }
 

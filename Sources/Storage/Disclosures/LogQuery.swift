@@ -80,15 +80,11 @@ struct LineMatcher {
     /// False if the line cannot be one that is found. Much cheaper than parsing it.
     func mayMatch(_ bytes: UnsafeRawBufferPointer) -> Bool {
         groups.allSatisfy { group in group.contains { $0.occurs(in: bytes) } }
-            || !(personWords.isEmpty && keyWords.isEmpty) && Self.isAsked(bytes) && Self.mayFold(bytes)
+            || !(personWords.isEmpty && keyWords.isEmpty) && Self.askedEvent.occursInOpening(of: bytes)
+                && Self.mayFold(bytes)
     }
 
     private static let askedEvent: BytePattern = BytePattern(Array(#""event":"asked"#.utf8))
-
-    /// Only the time and the node's name come before the event.
-    private static func isAsked(_ line: UnsafeRawBufferPointer) -> Bool {
-        askedEvent.occurs(in: UnsafeRawBufferPointer(rebasing: line.prefix(Limits.nameBytes + 64)))
-    }
 
     /// Whether the text has `fold` or `word`, in either case.
     private static func mayFold(_ text: some Sequence<UInt8>) -> Bool {
@@ -102,7 +98,7 @@ struct LineMatcher {
 
     /// What is shown of the line; nil if it is not found.
     func row(of line: DisclosureLine) -> Document? {
-        guard line.event != .counts, query.days.contains(LocalDay(at: line.time)),
+        guard line.event != .counts, line.event != .dropped, query.days.contains(LocalDay(at: line.time)),
             query.dataset.map({ $0 == line.dataset }) != false, query.id.map({ $0 == line.id }) != false,
             query.agreement.map((line.agreements + line.agreements.map(DisclosureLine.agreement(in:))).contains)
                 != false, isOfConsumer(line.principal)
@@ -211,6 +207,11 @@ struct BytePattern {
         self.bytes = bytes
         shifts = [Int](repeating: bytes.count, count: 256)
         for (position, byte) in bytes.dropLast().enumerated() { shifts[Int(byte)] = bytes.count - 1 - position }
+    }
+
+    /// For a line's event, before which only the time and the node's name come.
+    func occursInOpening(of line: UnsafeRawBufferPointer) -> Bool {
+        occurs(in: UnsafeRawBufferPointer(rebasing: line.prefix(Limits.nameBytes + 64)))
     }
 
     func occurs(in text: UnsafeRawBufferPointer) -> Bool {

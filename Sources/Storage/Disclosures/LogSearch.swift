@@ -14,6 +14,9 @@ package final class LogSearch: LogWalk {
     private var open: OpenLines?
     private var found = WalkStep()
     private var foundBytes = 0
+    private var dropped: DroppedLines = DroppedLines()
+    /// A line that was found, and the files that may withdraw it.
+    private var candidate: (row: Document, id: UInt64, bytes: Int, files: [LogFile])?
 
     private struct OpenLines {
         let file: LogFile
@@ -68,6 +71,10 @@ package final class LogSearch: LogWalk {
     package func step() -> WalkStep {
         let start = MonotonicTime.now()
         repeat {
+            if let candidate {
+                if !dropped.readSome(of: candidate.files, in: folder) { settleCandidate() }
+                continue
+            }
             guard let file = open?.file ?? waiting.popFirst() else {
                 found.isLast = true
                 break
@@ -94,8 +101,12 @@ package final class LogSearch: LogWalk {
             guard try isInPeriod(file) else { return }
             current = OpenLines(file: file, lines: try folder.lines(of: file))
         }
-        for _ in 0..<256 where !isFull {
-            guard let isReadable = try current.lines.next({ take($0, of: file.log) }) else { return close(current) }
+        for _ in 0..<256 where !isFull && candidate == nil {
+            // Later lines are newer than this search, and it is not known whether they were dropped.
+            let isPast = current.lines.offset >= dropped.ends[file] ?? .max
+            guard let isReadable = try current.lines.next({ isPast || take($0, of: file) }) else {
+                return close(current)
+            }
             current.count += 1
             guard !isReadable else { continue }
             if current.unreadable == 0 { current.firstUnreadable = current.count }
@@ -115,19 +126,24 @@ package final class LogSearch: LogWalk {
     private static let opening = Array(#"{"time":""#.utf8)
 
     /// False for bytes that are no line of the log.
-    private func take(_ bytes: UnsafeRawBufferPointer, of log: UInt64) -> Bool {
+    private func take(_ bytes: UnsafeRawBufferPointer, of file: LogFile) -> Bool {
         guard let base = bytes.baseAddress, bytes.count > Self.opening.count,
             memcmp(base, Self.opening, Self.opening.count) == 0, bytes[bytes.count - 2] == UInt8(ascii: "}"),
             memchr(base, 0, bytes.count) == nil
         else { return false }
         guard matcher.mayMatch(bytes) else { return true }
         guard let line = DisclosureLine(parsing: [UInt8](bytes)) else { return false }
-        guard !copied.logs.contains(log) || line.node == copied.node else { return true }
+        guard !copied.logs.contains(file.log) || line.node == copied.node else { return true }
         if line.event != .searched || line.time < began, let row = matcher.row(of: line) {
-            found.rows.append(row)
-            foundBytes += bytes.count
+            candidate = (row, line.id, bytes.count, [file] + waiting.prefix(1).filter { $0.log == file.log })
         }
         return true
+    }
+
+    private func settleCandidate() {
+        guard let (row, id, bytes, _) = candidate.take(), !dropped.ids.contains(id) else { return }
+        found.rows.append(row)
+        foundBytes += bytes
     }
 
     private func close(_ done: OpenLines) {

@@ -112,6 +112,7 @@ final class LogThread {
             bytesSinceLook += done.bytes
             return log.progress.withLock { progress in
                 progress.metrics.records &+= UInt64(done.records)
+                progress.metrics.dropped &+= UInt64(done.dropped)
                 progress.metrics.syncs.add(nanoseconds: done.nanoseconds)
             }
         }

@@ -133,8 +133,8 @@ final class LogWriter {
 
     /// One write and one sync, into a new file if none is open. The folder must be attached.
     ///
-    /// - Returns: the bytes, the records that the lines disclose, and how long the sync took.
-    func commit() throws(DiskError) -> (bytes: Int, records: Int, nanoseconds: UInt64) {
+    /// - Returns: the bytes, the records that the lines disclose, the dropped frames, and how long the sync took.
+    func commit() throws(DiskError) -> (bytes: Int, records: Int, dropped: Int, nanoseconds: UInt64) {
         if file == nil {
             let made: OpenLogFile = try OpenLogFile(path, day: LocalDay(at: time), on: disk)
             try folder?.handle.sync()
@@ -143,7 +143,7 @@ final class LogWriter {
         guard let nanoseconds = try file?.write(batch) else { unreachable("a batch without a file") }
         var records: Int = 0
         for (head, keys, _) in lines where head.event == .read && !head.isNotFound { records += Int(keys) }
-        return (batch.count, records, nanoseconds)
+        return (batch.count, records, lines.count { $0.head.event == .dropped }, nanoseconds)
     }
 
     /// Hashes and sums the batch. Separate from `commit`, so that no answer waits for it.

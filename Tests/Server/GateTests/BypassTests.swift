@@ -37,6 +37,10 @@ import Testing
         ("_ = outbox.held", "'held' is inaccessible"),
         ("outbox.errorTickets = [:]", "'errorTickets' is inaccessible"),
         ("gate.durableTicket = 9", "'durableTicket' setter is inaccessible"),
+        // It does not wait for the barrier.
+        ("_ = early.frame", "'frame' is inaccessible"),
+        ("early.state = .confirmed", "'state' is inaccessible"),
+        ("_ = read.outbox", "'outbox' is inaccessible"),
     ]
 
     @Test func noBypassCompiles() throws {
@@ -56,7 +60,7 @@ import Testing
                 gate: DisclosureGate, outbox: Outbox, read: GatedRead, batch: RowBatch, limits: BatchLimits,
                 plan: AccessPlan, view: borrowing ReadView, record: borrowing MaskedRecord, key: RawSpan,
                 info: ReplyInfo, scan: Scan, search: inout QueryPlan, count: Count, query: Query, tally: Tally,
-                counted: Counted, rows: ScanBatch
+                counted: Counted, rows: ScanBatch, early: SpeculativeAnswer
             ) throws {
             #sourceLocation(file: "Handler.swift", line: 1)
             \(statements.joined(separator: "\n"))
@@ -85,7 +89,8 @@ import Testing
         let flag: Range<Int> = try #require(plan.range(of: Data("\"-package-name\"".utf8)))
         let name: Data = plan[flag.upperBound...].split(separator: UInt8(ascii: "\""), maxSplits: 2)[1]
         let maps: [String] =
-            ["\(build)/CKhoPlatform.build"] + ["CLMDB", "COpenSSL", "CZlib"].map { "\(root.path)/Sources/Base/\($0)" }
+            ["\(build)/CKhoPlatform.build"]
+            + ["CLMDB", "COpenSSL", "CStatx", "CZlib"].map { "\(root.path)/Sources/Base/\($0)" }
         return [
             "-swift-version", "6", "-module-name", "Handler", "-package-name", String(decoding: name, as: UTF8.self),
             "-I", "\(build)/Modules", "-module-cache-path", "\(build)/ModuleCache",

@@ -11,15 +11,16 @@ import Wire
 
 /// A world whose reads are logged.
 extension World {
-    /// At the newest level, with so many houses and the dataset `people`.
+    /// With so many houses and the dataset `people`.
     ///
     /// The keys of `people` are personal numbers: `p0` and `p2` live in district 219, `p1` and `p3` in 220. `near/sys`
     /// sees those of 219 by the agreement `near-people`.
     static func logged(
-        houses: Int = 9, disk: any Disk = SystemDisk.shared, settings change: (inout QuerySettings) -> Void = { _ in }
+        houses: Int = 9, partners: Int = 0, level: Level = .newest, disk: any Disk = SystemDisk.shared,
+        settings change: (inout QuerySettings) -> Void = { _ in }
     ) async throws -> World {
-        let world = try await World(disk: disk, settings: change)
-        try await world.apply(.level(.newest, actor: PrincipalID(2)))
+        let world = try await World(partners: partners, disk: disk, settings: change)
+        try await world.apply(.level(level, actor: PrincipalID(2)))
         try await world.change(.dataset, ["code": "houses", "person": "owner"])
         try await world.change(
             .dataset,

@@ -1,9 +1,11 @@
 import Core
 import Foundation
-import Replica
+import Raft
 import SegmentLog
 import Store
 import Synchronization
+
+@testable import Replica
 
 /// The other voters of a world's cluster, which no client speaks to, on a network in memory that can be cut.
 final class Partners: Sendable {
@@ -13,6 +15,21 @@ final class Partners: Sendable {
         var isCut = false
         var served: HeldMachine?
         var sent: [[UInt8]]?
+        var delay: Delay = .nothing
+        var delayed: [(bytes: [UInt8], from: NodeID)] = []
+    }
+
+    /// The messages to the first voter that wait on their way.
+    enum Delay {
+        case nothing, readReplies, everything
+
+        fileprivate func holds(_ bytes: [UInt8]) -> Bool {
+            guard self == .readReplies else { return self == .everything }
+            guard case let .raft(message)? = try? ReplicaMessage(decoding: bytes), case .readReply = message.body else {
+                return false
+            }
+            return true
+        }
     }
 
     private let state = Mutex(State())
@@ -35,6 +52,15 @@ final class Partners: Sendable {
 
     /// Whether the first voter, which serves the clients, hears of the others.
     func cut(_ isCut: Bool) { state.withLock { $0.isCut = isCut } }
+    /// Delivers the messages that need not wait any longer.
+    func delay(_ delay: Delay) {
+        let due = state.withLock { state in
+            defer { state.delayed.removeAll { !delay.holds($0.bytes) } }
+            state.delay = delay
+            return state.delayed.filter { !delay.holds($0.bytes) }
+        }
+        for (bytes, sender) in due { _ = replica(voters[0])?.receive(bytes, from: sender) }
+    }
     /// Whether the first voter applies nothing from the next entries on.
     func hold(_ isHeld: Bool) { state.withLock { $0.served }?.hold(isHeld) }
     /// The commands that have reached the first voter's state machine.
@@ -90,6 +116,12 @@ final class Partners: Sendable {
         func send(_ bytes: [UInt8], to other: NodeID, bulk: Bool) -> Bool {
             let first = partners.voters.first
             if node == first { partners.state.withLock { $0.sent?.append(bytes) } }
+            let isDelayed = partners.state.withLock { state in
+                guard other == first, state.delay.holds(bytes) else { return false }
+                state.delayed.append((bytes, node))
+                return true
+            }
+            if isDelayed { return true }
             let replica = partners.state.withLock { $0.isCut && (node == first || other == first) ? nil : $0.replicas[other] }
             return replica?.receive(bytes, from: node) ?? false
         }

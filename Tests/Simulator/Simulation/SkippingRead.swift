@@ -15,7 +15,7 @@ struct SkippingRead: Sendable {
         node.replica?.readIndex(by: lane) { answer in
             // The scope must hold for any index and any snapshot: one that is not noted yet, one that was replaced.
             if let before, node.machine?.damage == nil { _ = permittedKeys(through: floor, snapshot: before) }
-            guard case let .confirmed(index) = answer else { return end(answer == .applied ? .passed : .noQuorum) }
+            guard case let .confirmed(index) = answer else { return end(answer == .noQuorum ? .noQuorum : .passed) }
             if !skips(through: index) { node.replica?.whenApplied(index) { end($0) } }
         }
     }

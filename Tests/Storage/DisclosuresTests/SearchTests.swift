@@ -193,6 +193,23 @@ final class WrittenLog {
         #expect(log.finish(search).rows.map { $0["node"] } == ["q5"])
     }
 
+    @Test func theLinesOfADroppedAnswerAreNotFound() throws {
+        let log = try WrittenLog()
+        func line(_ id: UInt64, isDropped: Bool = false) -> DisclosureLine {
+            var line = isDropped ? DisclosureLine(.dropped, principal: "consumer/thue/app") : WrittenLog.read(["k"])
+            line.id = id
+            return line
+        }
+        let others = [DisclosureLine](repeating: WrittenLog.read(["other"]), count: 3_000)
+        try log.add([line(1), line(2), line(1), line(3)] + others + [line(1, isDropped: true)])
+        try log.add(others + [line(3, isDropped: true), line(4), line(5), line(5, isDropped: true)], to: 2)
+        let found = try log.search { $0.key = "k" }
+        #expect(found.rows.map { $0["id"] } == [2, 4].map { Document.string(Hex.encode(UInt64($0))) })
+        #expect(found.gaps.isEmpty)
+        #expect(try log.search { _ in }.rows.count == 6_002)
+        #expect(try log.search { $0.id = 3 }.rows.isEmpty)
+    }
+
     @Test func idAgreementAndPeriodNarrowASearch() throws {
         #expect(try log.search { ($0.id, $0.agreement) = (0xAB, "tt-1") }.rows.count == 4)
         #expect(try log.search { $0.agreement = "tt" }.rows.isEmpty)

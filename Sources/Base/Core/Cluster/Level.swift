@@ -100,6 +100,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// Whether there is the action `add`, and agreements remember that they have covered every field.
     package var knowsAdding: Bool { self >= .seven }
 
+    /// Whether every member reads `dropped` lines of a disclosure log. It changes nothing that an entry makes.
+    package var dropsFrames: Bool { self >= .seven }
+
     /// Whether there is `Command.fence`.
     package var logsFences: Bool { self >= .seven }
 

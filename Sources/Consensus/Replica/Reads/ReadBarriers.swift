@@ -63,7 +63,7 @@ final class ReadBarriers: Sendable {
             answer = .noQuorum
         } else if applyLane.appliedIndex >= index {
             freshNanoseconds.max(askedAt.nanoseconds, ordering: .releasing)
-            answer = .applied
+            answer = .applied(index)
         }
         for completion in completions { completion(answer) }
     }
@@ -106,7 +106,7 @@ final class ReadBarriers: Sendable {
     }
 
     private func waitForAll(_ read: EarlyRead) {
-        wait(for: read.index, askedAt: nil) { read.completion($0 == .passed ? .applied : .noQuorum) }
+        wait(for: read.index, askedAt: nil) { read.completion($0 == .passed ? .applied(read.index) : .noQuorum) }
     }
 
     private func takeEarly(where isTaken: (EarlyRead) -> Bool) -> [EarlyRead] {

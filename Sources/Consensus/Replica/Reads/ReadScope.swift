@@ -37,4 +37,9 @@ extension Replica {
         let touched = barriers.notedIndex >= confirmed ? barriers.touched : nil
         return ReadScope(isWhole: snapshot >= confirmed, snapshot: snapshot, touched: touched)
     }
+
+    /// What a snapshot could answer if all entries that this node has received were confirmed. It is only a forecast.
+    package func scopeOfReceived(snapshot: LogIndex) -> ReadScope {
+        ReadScope(isWhole: false, snapshot: snapshot, touched: barriers.touched)
+    }
 }

@@ -21,6 +21,9 @@ struct DisclosureMetrics {
             "kho_disclosed_records_total", .counter, "Records with personal data that were logged as shown.",
             metrics.records)
         page.add(
+            "kho_dropped_frames_total", .counter, "Answers that were logged before their read barrier, and not sent.",
+            metrics.dropped)
+        page.add(
             "kho_disclosure_sync_seconds", "How long the disk took to sync the disclosure log.", [([], metrics.syncs)])
         if let free = metrics.freeBytes {
             page.add("kho_disclosure_free_bytes", .gauge, "Free bytes of the disk of the disclosure log.", free)

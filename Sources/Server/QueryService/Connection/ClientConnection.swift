@@ -26,7 +26,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     /// The scans in flight, by stream.
     @exclusivity(unchecked) private(set) var scans: [UInt32: ScanState] = [:]
     @exclusivity(unchecked) private(set) var isOpen: Bool = true
-    @exclusivity(unchecked) var lanes: LoopWorker.Lanes = LoopWorker.Lanes()
+    @exclusivity(unchecked) var lanes: TurnScheduler.Lanes = TurnScheduler.Lanes()
     @exclusivity(unchecked) var tracer: RequestTracer
     /// An index answered the last ordinary scan at once, so the next one begins with a brief step.
     var expectsLookups: Bool = false

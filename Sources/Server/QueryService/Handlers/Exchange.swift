@@ -111,11 +111,14 @@ struct Exchange {
 
     /// Adds a step's reading to the request's trace.
     func trace(_ search: borrowing QueryPlan) {
-        let (effort, scanned) = (search.effort, search.scanned)
-        connection.tracer.update(stream) {
-            $0.examined += effort.records + scanned
-            $0.index = effort.index ?? $0.index
-        }
+        WorkItem(connection: connection, request: request).trace(search, on: stream)
+    }
+
+    /// Ends the request with the answer that was read while its barrier was in flight. False if there is none.
+    func releaseSpeculation(under plan: AccessPlan) -> Bool {
+        guard let answer = request.speculation.take(), gate.release(answer, under: plan) else { return false }
+        finish()
+        return true
     }
 
     /// Refuses an action that the plan lacks, which may be due to a pause alone.

@@ -37,6 +37,7 @@ enum GetHandler {
         _ key: RawSpan, at location: RecordLocation, fields: FieldMask?, _ info: ReplyInfo, _ plan: AccessPlan,
         _ exchange: borrowing Exchange, _ connection: ClientConnection, _ view: borrowing ReadView
     ) {
+        guard !exchange.releaseSpeculation(under: plan) else { return }
         let hasContext: Bool = connection.identity.hasContext(on: exchange.stream)
         do throws(ReadRefusal) {
             try exchange.gate.get(

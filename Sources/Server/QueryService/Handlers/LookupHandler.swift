@@ -19,14 +19,19 @@ struct LookupHandler {
         else { return true }
         // The rights may have changed since the request came.
         guard plan === lookup.plan else { return false }
+        if exchange.releaseSpeculation(under: plan) {
+            exchange.loop.queryMetrics.lookedUp(by: lookup.prepared.index.id)
+            scan.recordLatency(in: exchange.loop)
+            return true
+        }
         let info: ReplyInfo = exchange.info(view, plan.schema.version)
-        let limits: BatchLimits = scan.limits(exchange)
+        let limits: BatchLimits = scan.limits(exchange.connection, exchange.settings)
         let found: QueryPlan?
         do throws(StoreError) { found = try view.search(lookup, rows: limits.rows, in: buffer) } catch {
             throw .store(error)
         }
         guard var search = found else { return false }
-        let isComplete: Bool = try scan.fill(by: &search, limits, examinedMax: .max, exchange, view)
+        let isComplete: Bool = try scan.fill(by: &search, limits, examinedMax: .max, exchange.gate, view)
         exchange.trace(search)
         exchange.loop.queryMetrics.lookedUp(by: lookup.prepared.index.id)
         try exchange.gate.checkProgress(of: scan.batch)

@@ -3,7 +3,7 @@ import Gate
 import Store
 import Wire
 
-/// Passes each request of an event loop to its handler. GETs go straight from `LoopWorker` to `GetHandler`.
+/// Passes each request of an event loop to its handler. GETs go straight from `RequestServer` to `GetHandler`.
 struct RequestHandlers {
     private let bind: BindHandler = BindHandler()
     private let lookups: LookupHandler = LookupHandler()

@@ -107,7 +107,8 @@ struct ScanHandler {
 
     /// The sort for the rest of the batch. That of a whole batch after the first may serve several.
     private func nextSort(_ plan: AccessPlan) -> BatchSort {
-        let (rows, recordsMax) = (scan.limits(exchange).rows - scan.batch.count, exchange.settings.sortedRecords)
+        let rows = scan.limits(exchange.connection, exchange.settings).rows - scan.batch.count
+        let recordsMax = exchange.settings.sortedRecords
         guard scan.partial == nil, !scan.token.isEmpty else { return BatchSort(rows: rows, recordsMax: recordsMax) }
         return exchange.loop.keptSorts.sort(
             after: scan.token, rows: rows, rights: plan.rights, recordsMax: recordsMax, at: exchange.settings.clock())
@@ -139,7 +140,7 @@ struct ScanHandler {
         isFull: Bool, isComplete: Bool
     ) {
         let batch: RowBatch = scan.batch
-        let limits: BatchLimits = scan.limits(exchange)
+        let limits: BatchLimits = scan.limits(exchange.connection, exchange.settings)
         search.wantedRecords = limits.rows - batch.count
         var stepLimits: BatchLimits = limits
         if isBrief {
@@ -147,7 +148,7 @@ struct ScanHandler {
             stepLimits.softBytes = min(limits.softBytes, Self.brief.bytes)
         }
         defer { scan.progress.rest = exchange.loop.endStep() }
-        let isComplete: Bool = try scan.fill(by: &search, stepLimits, examinedMax: beginSearch(), exchange, view)
+        let isComplete: Bool = try scan.fill(by: &search, stepLimits, examinedMax: beginSearch(), exchange.gate, view)
         return (batch.omission != nil || batch.isFull(by: limits), isComplete)
     }
 

@@ -83,10 +83,10 @@ final class ScanState {
     }
 
     /// Returns when the next batch is full.
-    func limits(_ exchange: borrowing Exchange) -> BatchLimits {
+    func limits(_ connection: ClientConnection, _ settings: borrowing QuerySettings) -> BatchLimits {
         var limits = BatchLimits(
-            rows: Int(message.batchRecords), batchBytes: exchange.loop.settings.batchBytes,
-            frameBytes: exchange.connection.outbox.frameBytesMax, headBytes: Self.headBytes,
+            rows: Int(message.batchRecords), batchBytes: settings.batchBytes,
+            frameBytes: connection.outbox.frameBytesMax, headBytes: Self.headBytes,
             tailBytes: Limits.pageTokenBytes)
         limits.rows = min(limits.rows, remaining ?? .max)
         return limits
@@ -95,10 +95,9 @@ final class ScanState {
     /// Adds rows to the batch, and moves the position past them. Returns whether none are left.
     func fill(
         by search: inout QueryPlan, _ limits: BatchLimits, examinedMax: @autoclosure () -> Int,
-        _ exchange: borrowing Exchange,
-        _ view: borrowing ReadView
+        _ gate: GatedRead, _ view: borrowing ReadView
     ) throws(ReadRefusal) -> Bool {
-        let end: ReadView.ScanEnd = try exchange.gate.fill(
+        let end: ReadView.ScanEnd = try gate.fill(
             batch, for: message, by: &search, from: position, limits: limits, examinedMax: examinedMax(), view)
         folding = search.plan.folding
         if let last = end.lastKey { position = batch.omission == nil ? .after(last) : .at(last) }
@@ -111,14 +110,37 @@ final class ScanState {
         _ view: borrowing ReadView
     ) throws(ReadRefusal) {
         let sorted: BatchSort? = sort.batch
-        plan.counts += completeBatch()
         mustBeNewest = exchange.basis.isNewest
-        let progress: ScanProgress = isComplete ? .complete : remaining == 0 ? .paused : .more
-        token = try exchange.gate.send(
-            batch, for: message, progress: progress, next: position, info: info, through: plan, view)
+        let progress: ScanProgress = try frame(isComplete: isComplete, info, plan, exchange.gate, view)
         if let sorted { exchange.loop.keptSorts.keep(sorted, until: token, at: exchange.settings.clock()) }
-        exchange.loop.requestMetrics.scans.add(nanoseconds: MonotonicTime.now().nanoseconds(since: askedAt))
+        recordLatency(in: exchange.loop)
         if progress == .more { exchange.connection.continueScan(exchange.stream) } else { exchange.finish() }
+    }
+
+    /// Answers with one batch, and leaves this scan as it is. Throws if it would need more.
+    func answerWhole(
+        by search: inout QueryPlan, _ limits: BatchLimits, _ info: ReplyInfo, through gate: GatedRead,
+        _ view: borrowing ReadView
+    ) throws(ReadRefusal) {
+        let copy = ScanState(message: message, caller: caller, isDownload: uncounted.downloads > 0)
+        let isComplete = try copy.fill(by: &search, limits, examinedMax: .max, gate, view)
+        try gate.checkProgress(of: copy.batch)
+        guard try copy.frame(isComplete: isComplete, info, search.plan, gate, view) != .more else {
+            throw .error(WireError(.tooLarge))
+        }
+    }
+
+    func recordLatency(in loop: LoopContext) {
+        loop.requestMetrics.scans.add(nanoseconds: MonotonicTime.now().nanoseconds(since: askedAt))
+    }
+
+    private func frame(
+        isComplete: Bool, _ info: ReplyInfo, _ plan: AccessPlan, _ gate: GatedRead, _ view: borrowing ReadView
+    ) throws(ReadRefusal) -> ScanProgress {
+        plan.counts += completeBatch()
+        let progress: ScanProgress = isComplete ? .complete : remaining == 0 ? .paused : .more
+        token = try gate.send(batch, for: message, progress: progress, next: position, info: info, through: plan, view)
+        return progress
     }
 
     /// Accounts for the batch that is about to be sent. Returns what it adds to the statistics.

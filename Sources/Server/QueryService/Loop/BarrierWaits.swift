@@ -1,4 +1,5 @@
 import Core
+import Gate
 import NIOCore
 import Replica
 
@@ -29,6 +30,7 @@ final class BarrierWaits: @unchecked Sendable {
     }
 
     var isFull: Bool { questions >= Self.questionsMax }
+    var isEmpty: Bool { waits.isEmpty }
     var hasBehind: Bool { !behind.isEmpty }
 
     /// Asks the cluster once for all these requests.
@@ -36,13 +38,22 @@ final class BarrierWaits: @unchecked Sendable {
         let number = add(items, isQuestion: true)
         loop.replica.readIndex(by: lane) { [self] answer in
             loop.eventLoop.execute { [self] in
+                let items = take(number)
                 switch answer {
-                case .applied: resume(take(number), .barrier)
-                case let .confirmed(index): resume(take(number), .confirmed(index))
-                case .noQuorum: resume(take(number), nil)
+                case let .applied(index): resume(judged(items, through: index), .barrier)
+                case let .confirmed(index): resume(judged(items, through: index), .confirmed(index))
+                case .noQuorum: resume(items, nil)
                 }
             }
         }
+    }
+
+    /// Drops an answer that was read too early. Only a request that has waited alone has one.
+    private func judged(_ items: [WorkItem], through index: LogIndex) -> [WorkItem] {
+        if let request = items.first?.request, request.speculation?.confirm(through: index, of: loop.replica) == false {
+            request.speculation = nil
+        }
+        return items
     }
 
     /// Keeps a request for `waitForState`.

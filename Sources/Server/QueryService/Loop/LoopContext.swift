@@ -7,7 +7,7 @@ import Replica
 import Store
 import Wire
 
-/// The services, caches and metrics that all parts of one event loop use. It knows no connection and no request.
+/// The services, caches and metrics that all parts of one event loop use. It keeps no connection and no request.
 ///
 /// `@unchecked Sendable` because it is used on its event loop only; other threads come back through
 /// `eventLoop.execute`.
@@ -74,6 +74,18 @@ final class LoopContext: @unchecked Sendable {
         let time: Int64 = replica.clusterTime(at: now)
         let lags: Bool = time - logTime.milliseconds > Limits.logTimeLagMilliseconds
         plans.follow(horizon: lags ? LogTime(milliseconds: time / 1_000 * 1_000 + 999) : .zero)
+    }
+
+    /// The caller's plan in this snapshot, if it has one. It refuses nobody, and writes no audit line.
+    func plan(of caller: Caller, on connection: ClientConnection, for dataset: DatasetID, _ view: borrowing ReadView)
+        -> AccessPlan?
+    {
+        guard let principal = caller.principal ?? connection.identity.party(of: caller.handle, view).principal else {
+            return nil
+        }
+        let kept = plans.keptPlan(principal: principal, dataset: dataset)
+        if kept?.holds(policyIndex: view.state.policyIndex, at: view.state.time) == true { return kept }
+        return plans.plan(principal: principal, dataset: dataset, in: view.catalogue, at: view.state.time)
     }
 
     /// Begins a long step, which may pause until `endStep`. Returns how many records it may examine.

@@ -1,4 +1,5 @@
 import Core
+import Gate
 import Reads
 import Wire
 
@@ -51,6 +52,8 @@ final class Request {
     var keptGround: Ground?
     /// It skips no entry, whatever that is about.
     var needsEveryEntry: Bool = false
+    /// Its answer, if that was read while its barrier was in flight.
+    var speculation: SpeculativeAnswer?
     /// Whose turn a long request takes. It is set once, since a handle may end meanwhile.
     var principal: PrincipalID?
     /// The turn before which it was ready.

@@ -1,5 +1,6 @@
 import Access
 import Core
+import Gate
 import Reads
 import Replica
 import Store
@@ -23,7 +24,7 @@ struct SkipCheck {
             let bytes = message.bytes
             var keys = message.keys
             while let key = keys.next() {
-                guard permits(bytes.span.bytes.extracting(key), by: plan) else { return false }
+                guard scope.permits(bytes.span.bytes.extracting(key), by: plan) else { return false }
             }
             return message.count > 0
         case let .count(message): return permits(message.preamble.dataset, item, view)
@@ -43,12 +44,7 @@ struct SkipCheck {
         _ get: GetBatch.Get, _ key: RawSpan, from connection: ClientConnection, _ view: borrowing ReadView
     ) -> Bool {
         guard let plan = plan(get.caller, connection, get.dataset, view) else { return false }
-        return permits(key, by: plan)
-    }
-
-    /// A wait for one key would tell that a hidden record is being written.
-    private func permits(_ key: RawSpan, by plan: AccessPlan) -> Bool {
-        plan.showsEveryKey ? scope.permits(plan.dataset, key) : scope.permits(plan.dataset)
+        return scope.permits(key, by: plan)
     }
 
     private func permits(_ dataset: DatasetID, _ item: WorkItem, _ view: borrowing ReadView) -> Bool {
@@ -60,16 +56,7 @@ struct SkipCheck {
     private func plan(
         _ caller: Caller, _ connection: ClientConnection, _ dataset: DatasetID, _ view: borrowing ReadView
     ) -> AccessPlan? {
-        let (time, policyIndex) = (view.state.time, view.state.policyIndex)
-        let newest = scope.time ?? time
-        guard let principal = caller.principal ?? connection.identity.party(of: caller.handle, view).principal else {
-            return nil
-        }
-        var found = loop.plans.keptPlan(principal: principal, dataset: dataset)
-        if found?.holds(policyIndex: policyIndex, at: time) != true {
-            found = loop.plans.plan(principal: principal, dataset: dataset, in: view.catalogue, at: time)
-        }
-        guard let plan = found, !plan.actions.isEmpty, !plan.hasReplacedIndex else { return nil }
-        return plan.holds(policyIndex: policyIndex, at: newest) ? plan : nil
+        guard let plan = loop.plan(of: caller, on: connection, for: dataset, view) else { return nil }
+        return !plan.actions.isEmpty && scope.keeps(plan, of: view.state) ? plan : nil
     }
 }

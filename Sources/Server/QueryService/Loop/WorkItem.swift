@@ -1,5 +1,6 @@
 import Core
 import Reads
+import Store
 
 /// A request and its connection.
 struct WorkItem {
@@ -27,6 +28,15 @@ struct WorkItem {
         connection.tracer.beginGets(request)
         while let get = batch.takeNext() { end(get.stream) }
         connection.tracer.endGets()
+    }
+
+    /// Adds a step's reading to the trace of the request on this stream.
+    func trace(_ search: borrowing QueryPlan, on stream: UInt32) {
+        let (effort, scanned) = (search.effort, search.scanned)
+        connection.tracer.update(stream) {
+            $0.examined += effort.records + scanned
+            $0.index = effort.index ?? $0.index
+        }
     }
 
     /// Drops it, since its connection has ended.

@@ -1,0 +1,91 @@
+import Access
+import Catalogue
+import Core
+import Gate
+import Reads
+import Records
+import Store
+import Wire
+
+/// Reads and logs a lone GET or prepared lookup while its barrier is in flight. Owned by one event loop.
+///
+/// It never answers. After the barrier the request goes to its handler like any other, which checks the caller and the
+/// plan again, and then releases the frame instead of reading.
+struct Speculator {
+    /// The state must have been known as current so recently. Without a quorum, every frame would be dropped.
+    private static let freshMilliseconds: UInt64 = 1_000
+    /// The requests that are passed over after an attempt has failed, since an answer that is too large stays so.
+    private static let pauseRequests: Int = 100
+
+    private let loop: LoopContext
+    private let buffer: LookupBuffer = LookupBuffer()
+    private var pause: Int = 0
+
+    init(_ loop: LoopContext) { self.loop = loop }
+
+    /// Sets the request's `speculation`, if the gate allows one.
+    mutating func attempt(_ item: WorkItem, at now: MonotonicTime) {
+        guard pause == 0 else { return pause -= 1 }
+        let (request, connection) = (item.request, item.connection)
+        let (stream, caller, dataset): (UInt32, Caller, DatasetID)
+        switch request.body {
+        case let .gets(batch):
+            guard batch.count == 1, let get = batch.upcoming(1).first else { return }
+            (stream, caller, dataset) = (get.stream, get.caller, get.dataset)
+        case let .lookup(scan) where scan.lookup != nil:
+            (stream, caller, dataset) = (request.stream, request.caller, scan.message.preamble.dataset)
+        default: return
+        }
+        guard !request.wantsBarrier, connection.identity.isConfirmed, !connection.isFull,
+            loop.replica.stalenessMilliseconds ?? .max < Self.freshMilliseconds
+        else { return }
+        var gate = GatedRead(gate: loop.gate, outbox: connection.outbox, stream: stream)
+        gate.handle = caller.principal == nil ? caller.handle : nil
+        // The request's handler meets an error of the store too, and reports it.
+        try? loop.store.withReadView { view throws(StoreError) in
+            loop.followClocks(logTime: view.state.time, at: now)
+            guard let plan = loop.plan(of: caller, on: connection, for: dataset, view) else { return }
+            try read(item, through: gate, plan, view)
+        }
+    }
+
+    private mutating func read(
+        _ item: WorkItem, through gate: GatedRead, _ plan: AccessPlan, _ view: borrowing ReadView
+    )
+        throws(StoreError)
+    {
+        let info = ReplyInfo(
+            appliedIndex: view.state.position.index, policyIndex: view.state.policyIndex, stalenessMilliseconds: 0,
+            schemaVersion: plan.schema.version)
+        var hasTried = false
+        if case let .gets(batch) = item.request.body, let get = batch.upcoming(1).first {
+            guard Self.allows(.get, get.fields, plan) else { return }
+            let key = Array(batch.keys[get.key])
+            item.request.speculation = gate.speculate(
+                on: key, asking: get.fields, through: plan, of: loop.replica, view
+            ) { apart throws(ReadRefusal) in
+                hasTried = true
+                try apart.get(
+                    key.span.bytes, at: .unknown, fields: get.fields, hasContext: true, info: info, through: plan, view)
+            }
+        } else if case let .lookup(scan) = item.request.body, let lookup = scan.lookup, lookup.plan === plan {
+            let (fields, limits) = (scan.message.preamble.fields, scan.limits(item.connection, loop.settings))
+            guard Self.allows(.scan, fields, plan), var search = try view.search(lookup, rows: limits.rows, in: buffer)
+            else { return }
+            item.request.speculation = gate.speculate(
+                on: nil, asking: fields?.union(search.query.fields), through: plan, of: loop.replica, view
+            ) { apart throws(ReadRefusal) in
+                hasTried = true
+                try scan.answerWhole(by: &search, limits, info, through: apart, view)
+            }
+            if hasTried { item.trace(search, on: item.request.stream) }
+        }
+        guard hasTried else { return }
+        loop.turnMetrics.speculated += 1
+        if item.request.speculation == nil { pause = Self.pauseRequests }
+    }
+
+    private static func allows(_ action: Actions, _ fields: FieldMask?, _ plan: AccessPlan) -> Bool {
+        plan.actions.contains(action) && fields?.intersection(plan.pausedFields).isEmpty != false
+    }
+}
