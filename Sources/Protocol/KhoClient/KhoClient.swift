@@ -1,5 +1,6 @@
 import Core
 import Logging
+import NIOPosix
 import NIOSSL
 import Records
 import Transport
@@ -15,7 +16,7 @@ import Wire
 /// are not used.
 public final class KhoClient: Sendable {
     let settings: KhoSettings
-    let connector: Connector
+    var connector: Connector { requester.connector }
     let requester: Requester
     /// Of the certificate's own principal, and of others.
     let session: WriteSession
@@ -40,8 +41,8 @@ public final class KhoClient: Sendable {
     /// The same without connecting yet.
     public init(endpoints: [String], tls: KhoTLS, settings: KhoSettings = KhoSettings()) throws(KhoError) {
         self.settings = settings
-        connector = try Connector(endpoints: endpoints, port: .client, tls: tls, settings: settings)
-        requester = Requester(connector: connector)
+        let one = try Connector(endpoints: endpoints, port: .client, tls: tls, settings: settings)
+        requester = Requester(connectors: settings.connectsPerLoop ? MultiThreadedEventLoopGroup.singleton.makeIterator().map(one.bound) : [one])
         session = WriteSession()
         sessions = WriteSessions()
         keptDescriptions = Descriptions()
@@ -50,8 +51,7 @@ public final class KhoClient: Sendable {
 
     init(sharing client: KhoClient, caller: CallerToken?) {
         settings = client.settings
-        connector = client.connector
-        requester = Requester(connector: client.connector, caller: caller)
+        requester = Requester(connectors: client.requester.connectors, caller: caller)
         session = client.session
         sessions = client.sessions
         keptDescriptions = client.keptDescriptions
@@ -60,7 +60,7 @@ public final class KhoClient: Sendable {
 
     /// Ends the connection. Calls under way fail with `closed`, `unreachable` or, writes, `outcomeUnknown`. Of a client that `as` has made
     /// it ends nothing: the connection belongs to the client that was connected.
-    public func close() { if !isSharing { connector.close() } }
+    public func close() { for connector in requester.connectors where !isSharing { connector.close() } }
 
     /// Who the cluster takes this client for (`role/agency/system`), and which node it is connected to; connects if need be.
     public func identity() async throws(KhoError) -> KhoIdentity {
@@ -77,11 +77,11 @@ public final class KhoClient: Sendable {
 
     /// Calls the action with a sentence for a log, on any thread.
     package func onChangeOfNode(_ action: @escaping @Sendable (String) -> Void) {
-        connector.changeAction.withLock { $0 = action }
+        for connector in requester.connectors { connector.changeAction.withLock { $0 = action } }
     }
 
     /// The name of the node that is in use, or was last; empty before the first connection.
-    package var node: String { connector.node }
+    package var node: String { connector.node.isEmpty ? requester.connectors.lazy.map(\.node).first { !$0.isEmpty } ?? "" : connector.node }
 
     /// A sentence for each host name whose lookup is slow or has failed.
     package var lookupTroubles: [String] { connector.lookupTroubles.map(\.text) }
@@ -97,7 +97,7 @@ public final class KhoClient: Sendable {
     /// Reads the certificate files now. Blocks on the disk; the connection is replaced in the background.
     package func reloadCertificates() {
         connector.identity.reload()
-        Task { [connector] in await connector.replaceOutdatedConnection() }
+        for connector in requester.connectors { Task { await connector.replaceOutdatedConnection() } }
     }
 
     /// Whom the node takes the caller for, on the connection that there is.

@@ -1,4 +1,6 @@
 import Core
+import NIOCore
+import Synchronization
 import Transport
 
 /// Where the client's TLS identity stands: paths of PEM files.
@@ -39,6 +41,8 @@ public struct KhoSettings: Sendable, Equatable {
     public var spreads: Bool = false
     /// Whether this client also uses the query nodes that a node names, after the endpoints that it was given.
     public var learnsNodes: Bool = false
+    /// Whether each event loop of the process has a connection of its own, made with the first call on that loop.
+    package var connectsPerLoop: Bool = false
 
     public init(
         deadline: Duration = .seconds(10), connectTimeout: Duration = .seconds(3), silence: Duration = .seconds(2), scanCredit: UInt16 = 4,
@@ -66,6 +70,9 @@ extension MonotonicTime {
     static func after(_ duration: Duration) -> MonotonicTime { .now().adding(milliseconds: min(duration.milliseconds, 1 << 40)) }
 }
 
+/// The query nodes that a node has named last.
+final class LearntNodes: Sendable { let endpoints: Mutex<[Endpoint]> = Mutex([]) }
+
 /// What every connection of a client has in common.
 struct Dialling: Sendable {
     var endpoints: [Endpoint]
@@ -74,6 +81,10 @@ struct Dialling: Sendable {
     var cluster: String
     var settings: KhoSettings
     var names: HostNames = .shared
+    /// The event loop of the connections; nil for any.
+    var loop: (any EventLoop)?
+    /// Shared by a client's connectors, since one that has never connected needs them too.
+    let learnt: LearntNodes = LearntNodes()
 
     /// Throws `invalid` for an endpoint that is none.
     static func endpoints(_ texts: [String]) throws(KhoError) -> [Endpoint] {

@@ -1,4 +1,5 @@
 import Core
+import NIOPosix
 import Records
 import Testing
 
@@ -71,6 +72,28 @@ extension ClientTests {
             #expect(try await who(client) == .string("other"))
             #expect(said.value == "changed from node q1 to \(client.node) at \(other.endpoint)")
             await end(client, silent, other)
+        }
+
+        /// The first loop learns of the other node. The others first connect when the given one is gone.
+        @Test func eachLoopHasAConnectionAndKnowsTheLearntNodes() async throws {
+            let other = try await node("other")
+            let given = try await ScriptedNode.start(.init(name: "q1", queryNodes: [other.endpoint]))
+            var settings = patient
+            settings.learnsNodes = true
+            settings.connectsPerLoop = true
+            let client = try client(given, settings: settings)
+            #expect(try await client.identity().node == "q1")
+            await given.stop()
+            let loops = Array(MultiThreadedEventLoopGroup.singleton.makeIterator())
+            for loop in (loops + loops).reversed() {
+                let connector = try await loop.submit { client.connector }.get()
+                var attempt = Attempt(deadline: client.deadline(nil), .always)
+                while try await Requester(connectors: [connector]).connection(&attempt).endpoint.port != other.port {
+                    try await attempt.waitOrThrow(.timedOut)
+                }
+            }
+            #expect(other.connectionCount == loops.count)
+            await end(client, other)
         }
 
         @Test func aCallIsCancelledWhileItWaitsForAGreeting() async throws {

@@ -148,6 +148,7 @@ package final class RunningService: Sendable {
             authority: configuration.tls.authority ?? "")
         var settings = KhoSettings(program: "kho-http", programVersion: Version.current)
         (settings.spreads, settings.learnsNodes) = (configuration.spreads, true)
+        settings.connectsPerLoop = true
         do throws(KhoError) {
             client = try KhoClient(endpoints: configuration.nodes, tls: tls, settings: settings)
         } catch { throw StartError(text: "\(error)") }

@@ -10,7 +10,7 @@ package struct AdminRequester: Sendable {
     package init(endpoints: [String], tls: KhoTLS, settings: KhoSettings) throws(KhoError) {
         self.settings = settings
         requester = Requester(
-            connector: try Connector(endpoints: endpoints, port: .administration, tls: tls, settings: settings))
+            connectors: [try Connector(endpoints: endpoints, port: .administration, tls: tls, settings: settings)])
     }
 
     /// Sends a request. If the answer is lost, sends a repeatable request again, and otherwise throws `outcomeUnknown`.

@@ -96,7 +96,7 @@ final class Connection: Sendable {
     ) async -> Dialled {
         let outcome = await withCheckedContinuation { waiter in
             ConnectionRace<Candidate>.run(
-                endpoints, names: dialling.names, on: MultiThreadedEventLoopGroup.singleton.next(),
+                endpoints, names: dialling.names, on: dialling.loop ?? MultiThreadedEventLoopGroup.singleton.next(),
                 timeout: .milliseconds(Int64(clamping: dialling.settings.connectTimeout.milliseconds)), awaitsTLS: true,
                 prepare: { try Candidate($0, to: $1.host, dialling, tls, liveness) }, done: { waiter.resume(returning: $0) })
         }

@@ -58,6 +58,13 @@ final class Connector: Sendable {
         state.withLock { $0.watch = watch }
     }
 
+    /// A connector like this one whose connections are on this loop.
+    func bound(to loop: any EventLoop) -> Connector {
+        var dialling = dialling
+        dialling.loop = loop
+        return Connector(dialling: dialling, identity: identity)
+    }
+
     /// The connection, made if there is none: every endpoint is tried once. Throws `unreachable` when none answers, `timedOut` at the
     /// deadline, `node` if a node says that this client is not welcome.
     func connection(by deadline: MonotonicTime) async throws(KhoError) -> Connection {
@@ -174,7 +181,8 @@ final class Connector: Sendable {
     private func adopt(_ connection: Connection) {
         let welcome = connection.welcome
         let before = state.withLock { state in
-            if dialling.settings.learnsNodes { state.choice.learn(welcome.queryNodes.compactMap { Endpoint($0) }) }
+            if dialling.settings.learnsNodes, !welcome.queryNodes.isEmpty { dialling.learnt.endpoints.withLock { $0 = welcome.queryNodes.compactMap { Endpoint($0) } } }
+            state.choice.learn(dialling.learnt.endpoints.withLock { $0 })
             return exchange(&state.node, with: welcome.node)
         }
         guard !before.isEmpty, before != welcome.node else { return }
@@ -261,6 +269,7 @@ final class Connector: Sendable {
     }
 
     private func tryEveryEndpoint(by deadline: MonotonicTime) async {
+        state.withLock { $0.choice.learn(dialling.learnt.endpoints.withLock { $0 }) }
         let mayMove = mayMove
         var passes = state.withLock { state -> [(endpoints: [Endpoint], cluster: ClusterID?)] in
             let now = MonotonicTime.now()

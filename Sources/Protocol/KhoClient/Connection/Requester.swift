@@ -47,12 +47,15 @@ struct Attempt: Sendable {
 
 /// Sends requests to whichever node is connected, and again where that is safe.
 final class Requester: Sendable {
-    let connector: Connector
+    /// One, or one for each event loop.
+    let connectors: [Connector]
+    /// That of the calling thread's event loop, or else the first.
+    var connector: Connector { connectors.first { $0.dialling.loop?.inEventLoop ?? true } ?? connectors[0] }
     /// For whom; nil for the certificate's own principal.
     let caller: CallerToken?
 
-    init(connector: Connector, caller: CallerToken? = nil) {
-        self.connector = connector
+    init(connectors: [Connector], caller: CallerToken? = nil) {
+        self.connectors = connectors
         self.caller = caller
     }
 
@@ -94,7 +97,7 @@ final class Requester: Sendable {
         case .answer: return
         case let .error(error): try await recover(from: error, on: connection, &attempt)
         case let .lost(wasSent, why):
-            connector.leave(connection)
+            leave(connection)
             try uncertain(wasSent, &attempt)
             try await attempt.waitOrThrow(.unreachable(["\(connection.endpoint): \(why)"]))
         case let .timedOut(wasSent):
@@ -112,7 +115,7 @@ final class Requester: Sendable {
         // The administration port keeps the connection of a revoked certificate. Its successor may be on the disk.
         if error.cause == .certificateRevoked {
             connector.identity.reload()
-            if connector.isOutdated(connection) { return connector.leave(connection) }
+            if connector.isOutdated(connection) { return leave(connection) }
         }
         switch error.retry {
         case .never: throw error.isFinal ? .node(error) : attempt.verdict(.node(error))
@@ -120,12 +123,15 @@ final class Requester: Sendable {
             if error.errorClass == .throttled, !attempt.retriesThrottled { throw attempt.verdict(.node(error)) }
             if error.code == .lowSpace { connector.lowSpaceAction.withLock { $0.take() }?() }
             // Another node may be better off; a throttling one is left in peace, and kept, as is one that says what any other would.
-            if error.errorClass != .throttled, error.code != .lowSpace, connector.mayLeave(connection) { connector.leave(connection) }
-        case .elsewhere: connector.leave(connection)
+            if error.errorClass != .throttled, error.code != .lowSpace, connector.mayLeave(connection) { leave(connection) }
+        case .elsewhere: leave(connection)
         case .sameSequence: try uncertain(true, &attempt)
         }
         try await attempt.waitOrThrow(.node(error), atLeast: UInt64(error.retryAfterMilliseconds))
     }
+
+    /// A scan may go on in another task than it began in, so the connection can be any connector's.
+    private func leave(_ connection: Connection) { for connector in connectors { connector.leave(connection) } }
 
     /// Notes that the request may have been carried out; throws if it must not be sent again then.
     private func uncertain(_ wasSent: Bool, _ attempt: inout Attempt) throws(KhoError) {
