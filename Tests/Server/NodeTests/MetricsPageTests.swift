@@ -84,7 +84,8 @@ import Testing
         let query = try Self.page { ($0.followers, $0.standbyLags) = ([], [:]) }
         for page in [leader, query] {
             let series = try MetricsReader(page.text).series
-            #expect(series <= 300)
+            // This process lacks the five threads of `kho_thread_cpu_seconds_total`.
+            #expect(series + 5 <= 300)
         }
     }
 
@@ -118,7 +119,7 @@ import Testing
             "kho_disclosed_records_total": 15, "kho_disclosure_free_bytes": 16,
             "kho_disclosure_mark_timestamp_seconds": 17, "kho_disclosure_sync_seconds_count": 5,
             "kho_state_rewritten_timestamp_seconds": 26, "kho_state_rewrite_due_timestamp_seconds": 27,
-            "kho_watches_waiting": 18, "kho_changes_bytes": 19,
+            "kho_read_mode{mode=\"read-index\"}": 1, "kho_watches_waiting": 18, "kho_changes_bytes": 19,
             "kho_archive_lag_seconds": 23, "kho_archive_gaps_total": 24, "kho_archive_drill_timestamp_seconds": 25,
             "kho_archive_health{check=\"lag\"}": 0,
             "kho_indexes{state=\"building\"}": 2, "kho_index_entries": 20, "kho_index_duplicates": 22,

@@ -66,6 +66,7 @@ struct MetricsPage {
         if let level {
             page.add("kho_level", .gauge, "The cluster's level, as this node has it.", Int(level.rawValue))
         }
+        page.add("kho_read_mode", .gauge, "1, with the read mode.", [([("mode", status.membership.readMode.text)], 1)])
         page.add("kho_leader", .gauge, "Whether the node leads the cluster (1).", status.raft.role == .leader ? 1 : 0)
         page.add(
             "kho_leader_changes_total", .counter,
@@ -175,6 +176,9 @@ struct MetricsPage {
         page.add(
             "kho_major_faults_total", .counter, "Page faults for which a thread waited for the disk.",
             process.majorFaults)
+        page.add(
+            "kho_thread_cpu_seconds_total", .counter, "Processor time by thread. All loops for clients are summed.",
+            process.threadSeconds.sorted { $0.key < $1.key }.map { ([("thread", $0.key)], $0.value) })
         page.add("process_cpu_seconds_total", .counter, "Processor time of the process.", process.cpuSeconds)
         page.add("process_open_fds", .gauge, "Open files and connections.", process.openDescriptors)
         page.add(

@@ -4,6 +4,8 @@ import Glibc
 /// What the system says of this process. Read from `/proc/self`.
 struct ProcessMetrics {
     var cpuSeconds = 0.0
+    /// Processor time of the threads that serve requests, by name. The event loops for clients are summed.
+    var threadSeconds: [String: Double] = [:]
     var majorFaults = 0
     var residentBytes = 0
     var virtualBytes = 0
@@ -26,6 +28,7 @@ struct ProcessMetrics {
         let fields = stat[(stat.lastIndex(of: ")") ?? stat.startIndex)...].split(separator: " ").dropFirst()
         func field(_ number: Int) -> Int { fields.dropFirst(number - 3).first.flatMap { Int($0) } ?? 0 }
         metrics.cpuSeconds = Double(field(14) + field(15)) / ticks
+        metrics.threadSeconds = threadTicks().mapValues { $0 / ticks }
         metrics.majorFaults = field(12)
         metrics.virtualBytes = field(23)
         metrics.residentBytes = field(24) * page
@@ -36,6 +39,22 @@ struct ProcessMetrics {
             metrics.descriptorsMax = Int(clamping: limit.rlim_cur)
         }
         return metrics
+    }
+
+    private static func threadTicks() -> [String: Double] {
+        guard let folder = opendir("/proc/self/task") else { return [:] }
+        defer { closedir(folder) }
+        var (sums, seen): ([String: Double], Set<Substring>) = ([:], [])
+        while let entry = readdir(folder) {
+            let id = withUnsafeBytes(of: entry.pointee.d_name) { String(decoding: $0.prefix { $0 > 0 }, as: UTF8.self) }
+            let fields = ((try? FileAccess.text("/proc/self/task/\(id)/stat")) ?? "").split(separator: " ")
+            // A thread starts with its creator's name. The oldest of a name is listed first, and is the real one.
+            guard fields.count > 14, seen.insert(fields[1]).inserted else { continue }
+            let name = fields[1].hasPrefix("(kho-clients-") ? "kho-clients" : String(fields[1].dropFirst().dropLast())
+            guard ["clients", "peers", "log", "apply", "disclosures"].contains(name.dropFirst(4)) else { continue }
+            sums[name, default: 0] += (Double(fields[13]) ?? 0) + (Double(fields[14]) ?? 0)
+        }
+        return sums
     }
 
     private static func descriptors() -> Int {
