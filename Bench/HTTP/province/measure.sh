@@ -1,6 +1,6 @@
 # The measure `province` of ../compare: loads both sides, checks them, and defines the function that measures.
 # shellcheck shell=bash
-: "${here:?}" "${citizens:?}" "${seconds:?}" "${nodes:?}" "${psql:?}" "${admin:?}" "${owner:?}" "${port[*]:?}"
+: "${here:?}" "${citizens:?}" "${seconds:?}" "${psql:?}" "${port[*]:?}"
 
 citizens_url() { echo "http://127.0.0.1:${port[$1]}/v1/datasets/citizens"; }
 
@@ -21,9 +21,10 @@ shown() {
         "\($asked) \(.key) \(.fields.citizen)"'
 }
 
-# The same lines from each side's log.
+# The same lines from each side's log. A dropped frame was never shown.
 logged_kho() {
-    find . -path '*disclosures/*.jsonl*' -exec zcat -f {} + | jq -r 'select(.case and .keys) |
+    find . -path '*disclosures/*.jsonl*' -exec zcat -f {} + | jq -rs 'INDEX(.[] | select(.event == "dropped"); .id) as
+        $dropped | .[] | select(.case and .keys and ($dropped[.id] | not)) |
         "\(.principal | split("/")[-1]) \(.case) \(.endUser) \([.keys, .persons] | transpose[] | join(" "))"'
 }
 logged_peer() {
@@ -47,9 +48,9 @@ for commune in c{00..98}; do token "$commune"; done >commune-tokens
         printf 'attributes: {commune: %s}, identities: {lgsp: %s}}\n' "$commune" "$commune"
     done
 } >province.yaml
-kho apply -f province.yaml --admin-endpoints "$nodes" "${admin[@]}" >/dev/null
+must kho apply -f province.yaml
 "${psql[@]}" -f "$here/province/schema.sql" <citizens.csv >/dev/null &
-kho import citizens --file citizens.csv --endpoints 127.0.0.1:7530 "${owner[@]}" >&2
+kho import citizens --file citizens.csv --context all >&2
 wait $!
 rm citizens.csv
 # This query must stay out of the indexes' statistics.
@@ -66,4 +67,4 @@ for side in kho peer; do
     logged_$side | sort | cmp $side.shown -
 done
 cmp kho.answers peer.answers
-wait_until is_indexed
+until_done is_indexed
