@@ -18,6 +18,8 @@ final class RedisTarget: Target {
     private let ports: [HeldPort]
     private var servers: [ChildProcess] = []
     private var shape = DataShape()
+    /// Whether the last load had a shape in which confirmations can stall.
+    private var mayWaitForTimers: Bool = false
 
     init(_ setting: RedisSetting, programs: String) throws {
         self.setting = setting
@@ -111,7 +113,17 @@ final class RedisTarget: Target {
         var job = job
         job.endpoints = [Endpoint(host: "127.0.0.1", port: ports[0].number)]
         job.tls = try certificates?.clientTLS([])
-        return try await job.run(.resp(RESPSpeech(shape: shape, waitsForReplica: setting.replicas > 0)), began: began)
+        var speech = RESPSpeech(shape: shape, waitsForReplica: setting.replicas > 0)
+        // With many connections, some write always follows, and its WAITAOF asks for the earlier ones too.
+        // With a few, neither way avoids all timers: two questions at a time meet TCP's delayed acknowledgement.
+        let isFew = job.load.model == .open || (2..<16).contains(job.load.connections)
+        if !job.captures { mayWaitForTimers = speech.waitsForReplica && workload.writes && isFew }
+        speech.asksTwice = speech.waitsForReplica && (job.load.model == .open || job.load.connections == 1)
+        return try await job.run(.resp(speech), began: began)
+    }
+
+    func warnings(lacksUsage: Bool) -> [String] {
+        mayWaitForTimers ? ["in this shape some writes wait for a timer of the replicas: use 1 connection, or 16 or more, in a closed load"] : []
     }
 
     func description(of workload: Workload) -> TargetDescription {

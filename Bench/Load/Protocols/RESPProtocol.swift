@@ -5,6 +5,9 @@ package struct RESPSpeech: Sendable {
     package var shape: DataShape
     /// `WAITAOF 1 1` follows each batch that has writes, and its answer decides their outcome.
     package var waitsForReplica: Bool
+    /// `WAIT 1` precedes each `WAITAOF`. A replica answers the primary's question before its fsync, and reports that only
+    /// when asked again or once a second. Without other clients' writes, `WAITAOF` alone would wait for that timer.
+    package var asksTwice: Bool = false
 
     package init(shape: DataShape, waitsForReplica: Bool = false) {
         self.shape = shape
@@ -42,6 +45,9 @@ struct RESPProtocol: LoadProtocol {
     private static let waitAOF = Array("*4\r\n$7\r\nWAITAOF\r\n$1\r\n1\r\n$1\r\n1\r\n$4\r\n5000\r\n".utf8)
     /// Stands for a WAITAOF in `waiting`.
     private static let waitSlot = -1
+    private static let wait = Array("*3\r\n$4\r\nWAIT\r\n$1\r\n1\r\n$4\r\n5000\r\n".utf8)
+    /// Stands for a WAIT, whose answer decides nothing.
+    private static let ignoredSlot = -2
     private static let key = Array("$12\r\n".utf8)
     private static let end: [UInt8] = [0x0D, 0x0A]
 
@@ -71,6 +77,10 @@ struct RESPProtocol: LoadProtocol {
     mutating func endBatch(into out: inout ByteWriter) {
         guard speech.waitsForReplica, batchHasWrites else { return }
         batchHasWrites = false
+        if speech.asksTwice {
+            waiting.append(Self.ignoredSlot)
+            out.write(raw: Self.wait)
+        }
         waiting.append(Self.waitSlot)
         out.write(raw: Self.waitAOF)
     }
@@ -105,6 +115,11 @@ struct RESPProtocol: LoadProtocol {
                 heldOutcome = nil
             }
             guard let line = Self.line(bytes, offset) else { return nil }
+            if speech.asksTwice, waiting.first == Self.ignoredSlot {
+                _ = waiting.removeFirst()
+                offset = line + 2
+                continue
+            }
             if speech.waitsForReplica, waiting.first == Self.waitSlot {
                 guard let outcome = try outcomeOfWait(in: bytes, from: &offset, line: line) else { return nil }
                 _ = waiting.removeFirst()

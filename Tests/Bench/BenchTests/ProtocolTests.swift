@@ -91,6 +91,17 @@ import Wire
         #expect(text.hasSuffix("*4\r\n$7\r\nWAITAOF\r\n$1\r\n1\r\n$1\r\n1\r\n$4\r\n5000\r\n"))
     }
 
+    @Test(arguments: pieces) func aLoneWriterAsksTwiceAndOnlyTheSecondAnswerCounts(_ piece: Int) throws {
+        var (speech, out) = (RESPSpeech(shape: shape, waitsForReplica: true), ByteWriter())
+        speech.asksTwice = true
+        var proto = RESPProtocol(speech)
+        proto.write(Operation(.put, record: 0), slot: 0, into: &out)
+        proto.endBatch(into: &out)
+        #expect(String(decoding: out.bytes, as: UTF8.self).split(separator: "\r\n").filter { $0.hasPrefix("WAIT") } == ["WAIT", "WAITAOF"])
+        #expect(try answers(&proto, Array("+OK\r\n:1\r\n".utf8), piece: piece, &out).isEmpty)
+        #expect(try answers(&proto, Array("*2\r\n:1\r\n:1\r\n".utf8), piece: piece, &out).map(\.0.outcome) == [.written])
+    }
+
     @Test(arguments: pieces) func aWriteIsAnsweredByTheWaitOfItsOwnBatch(_ piece: Int) throws {
         var out = ByteWriter()
         var proto = replicated([[.put, .get, .put, .put], [.put]], &out)
