@@ -275,7 +275,7 @@ let tools: [Target] = [
         "Bench/Targets", named: "BenchTargets",
         uses: [
             "Inference", "Tabular", "LMDB", "AdminClient", "AdminWire", "KhoClient", "Wire", "TLSServer", "Transport",
-            "Records", "JSON", "Core", "BenchLoad", "BenchMeasure", "Harness", nio,
+            "Records", "JSON", "Cryptography", "Core", "BenchLoad", "BenchMeasure", "Harness", nio,
         ], settings: unoptimizedInTests),
     module(
         "Bench/Load", named: "BenchLoad",

@@ -89,6 +89,7 @@ extension Comparison {
                 round: round, target: line.target, workload: line.workload, shape: line.shape.description, folder: folder,
                 perSecond: result.own.reduce(0) { $0 + $1.perSecond }, p50: latencies?.p50, p99: latencies?.p99,
                 processorNanoseconds: result.processorNanoseconds, errors: total(\.errors), late: total(\.late), skipped: total(\.skipped)))
+        runs[runs.count - 1].cost = result.cost
         if result.own.first?.writes == false, let writes = result.own.first(where: \.writes).map({ $0.response ?? $0.service }) {
             runs[runs.count - 1].writeP50 = writes.p50
             runs[runs.count - 1].writeP99 = writes.p99

@@ -67,9 +67,10 @@ struct ComparisonPlan: Sendable {
         near = []
     }
 
-    /// Keeps the aims that need the workload, with the runs on both sides of their ratios.
-    mutating func keepAims(of workload: String) {
-        goals.removeAll { !$0.lines.contains { $0.workload == workload } }
+    /// Keeps the aims that need one of the workloads, which commas separate, with the runs on both sides of their ratios.
+    mutating func keepAims(of workloads: String) {
+        let names = workloads.split(separator: ",").map(String.init)
+        goals.removeAll { !$0.lines.contains { names.contains($0.workload) } }
         let needed = Set(goals.flatMap(\.lines))
         lines.removeAll { !needed.contains($0) }
         near = Set(goals.filter(\.isNear).flatMap(\.lines))
@@ -156,7 +157,7 @@ extension ComparisonPlan {
     static let table = ComparisonPlan(
         alone: ["first-import", large], engines: [1_000_000, 10_000_000],
         goals: ProvinceAims.goals + [
-            defaultRate(s1x1, 0), defaultRate(s64x1, 0.85), defaultRate(s16x16, 0), defaultRate(s64x64, 0),
+            defaultRate(s1x1, 0.3), defaultRate(s64x1, 0.8), defaultRate(s16x16, 0.8), defaultRate(s64x64, 0), defaultPuts,
             near(sharedRate(s1x1, 1.0)), near(sharedRate(s64x1, 1.0)), sharedRate(s16x16, 1.25), sharedRate(s64x64, 1.6),
             processorTime(s64x1), processorTime(s16x16), processorTime(s64x64),
             reported("redis", "GET by field mask, read lease, in the clear for redis", s1x1), reported("redis", "GET by field mask, read lease, in the clear for redis", s64x1),
@@ -231,6 +232,16 @@ extension ComparisonPlan {
         goal.isJudged = { $0 == nil }
         return (goal, [own] + peers)
     }
+
+    /// Lone PUTs of many clients in the default read mode.
+    private static let defaultPuts: (Goal, [Line]) = {
+        let own = Line(target: "kho", workload: "put-read-index", shape: s64x1)
+        let peers = replicated.map { Line(target: $0, workload: "put", shape: s64x1) }
+        let goal = Goal(name: "PUT, durable on two of three nodes, ReadIndex, \(s64x1)", atLeast: 0.72, unit: "×", peers: peers) { medians in
+            medians.strongest(of: peers).map { medians.ratios(own, $0) } ?? []
+        }
+        return (goal, [own] + peers)
+    }()
 
     /// A GET takes at most Valkey's processor time, with the servers on one processor. The ratio is turned round: more is better, as everywhere.
     private static func processorTime(_ shape: LoadShape) -> (Goal, [Line]) {

@@ -59,8 +59,9 @@ import Synchronization
         try await sleep(until: begin.nanoseconds + UInt64(seconds * 1e9))
         usage = meter.usage
         localSeconds = usage?.processorSeconds
-        if usage == nil { usage = ProcessUsage(from: readings, to: target.nodeReadings()) }
-        let after = EnvironmentProbe.processorSeconds
+        let after = EnvironmentProbe.processorSeconds, lastReadings = target.nodeReadings()
+        if usage == nil { usage = ProcessUsage(from: readings, to: lastReadings) }
+        usage?.countDroppedFrames(from: readings, to: lastReadings)
         (busySeconds, stolenSeconds) = (after.busy - before.busy, after.stolen - before.stolen)
         if let grounds { leasedShare = try await target.readGrounds()?.leasedShare(since: grounds) }
     }

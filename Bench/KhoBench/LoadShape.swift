@@ -13,6 +13,8 @@ struct LoadShape: Hashable, Sendable, CustomStringConvertible {
     static let openConnections = 64, openDepth = 64
     /// Writing connections of one of several generators: four of them fit into a principal's sessions.
     static let sharingConnections = 16
+    /// Connections of a load, and requests in flight on each.
+    static let connectionCounts: ClosedRange<Int> = 1...1_000, depths: ClosedRange<Int> = 1...1_024
     /// Requests a second of an open load.
     static let rates: ClosedRange<Double> = 1...10_000_000
     /// Bytes of the requests in flight, all of which the generator may have to buffer.
@@ -30,7 +32,7 @@ struct LoadShape: Hashable, Sendable, CustomStringConvertible {
             return
         }
         let parts = text.split(separator: "x").compactMap { Int($0) }
-        guard parts.count == 2, text.split(separator: "x").count == 2, (1...1_000).contains(parts[0]), (1...1_024).contains(parts[1]) else {
+        guard parts.count == 2, text.split(separator: "x").count == 2, Self.connectionCounts.contains(parts[0]), Self.depths.contains(parts[1]) else {
             throw BenchError(
                 "\(text) is no shape of a load", remedy: "write connections by depth, as 64x16 (1 to 1,000 by 1 to 1,024), or requests a second, as open-5000")
         }

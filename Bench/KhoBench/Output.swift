@@ -96,6 +96,8 @@ enum Output {
     /// Prints what follows a run's line.
     static func remarks(_ result: RunResult, withHeldChecks: Bool = false) {
         details(result).forEach(say)
+        if let dropped = result.cost?.droppedWords { say("    \(dropped)") }
+        for line in withHeldChecks ? result.cost?.lines ?? [] : [] { say("    \(line)") }
         for check in result.checks.filter({ withHeldChecks || !$0.passed }) + (result.limits ?? []) {
             say("    \(check.passed ? "held" : "FAILED"): \(check.name): \(check.detail)")
         }

@@ -6,11 +6,11 @@ import BenchTargets
 /// that pass return the same rows.
 @Conductor struct ProvinceCheck {
     private let session: TargetSession
-    private let target: any ProvinceTarget
+    private let target: any ProvinceReader
 
     /// Nil if the session has other data.
     init?(_ session: TargetSession) {
-        guard let target = session.target as? any ProvinceTarget else { return nil }
+        guard session.shape.content == .province, let target = session.target as? any ProvinceReader else { return nil }
         (self.session, self.target) = (session, target)
     }
 
@@ -26,6 +26,7 @@ import BenchTargets
         try await target.prepare(workload)
         let rows = try await rows(workload)
         guard rows.passed else { throw BenchError("\(target.name): \(rows.detail)") }
+        guard let target = target as? any ProvinceTarget else { return }
         let differences = Set(sample.flatMap(disclosures)).symmetricDifference(try target.disclosures())
         if let first = differences.min() {
             throw BenchError("\(target.name): log and answers differ in \(differences.count) keys, such as \(first)")

@@ -56,7 +56,7 @@ enum Stage {
         _ target: any Target, of programs: String? = nil, records: Int, valueBytes: Int, isRegister: Bool = false
     ) async throws -> TargetSession {
         Signals.install
-        let session = TargetSession(target, records: records, valueBytes: valueBytes, isRegister: isRegister)
+        let session = TargetSession(target, records: records, valueBytes: valueBytes, content: isRegister ? .register : .plain)
         running.withLock { $0.append(session) }
         try await session.start()
         let (seconds, rate) = (Int(session.loadSeconds.rounded()), Output.grouped(session.loadedPerSecond))

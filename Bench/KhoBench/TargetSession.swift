@@ -23,10 +23,10 @@ import Glibc
     /// Records that are read to verify a load, and after a run to check it.
     static let samples = 1_000
 
-    init(_ target: any Target, records: Int, valueBytes: Int, isRegister: Bool = false) {
+    init(_ target: any Target, records: Int, valueBytes: Int, content: DataShape.Content = .plain) {
         self.target = target
         self.records = records
-        shape = DataShape(valueBytes: valueBytes, content: target is any ProvinceTarget ? .province : isRegister ? .register : .plain)
+        shape = DataShape(valueBytes: valueBytes, content: target is any ProvinceTarget ? .province : content)
         shared = OperationSource.Shared(records: UInt64(records))
         // Beyond all that inserts may reach.
         importNext = 1_000_000_000
@@ -238,6 +238,8 @@ import Glibc
             warnings: Warnings.of(outcome, operations, request, busyShare: busy, othersShare: others, isFaulty: workload.fault != nil, protocolName: target.name)
                 + Warnings.ofReads(workload, leasedShare: course.leasedShare) + Warnings.ofHost(stolenShare: stolen)
                 + target.warnings(lacksUsage: usage == nil && outcome.stopped == nil))
+        result.cost = RequestCost(result)
+        result.warnings += Warnings.ofDroppedFrames(perThousand: result.cost?.droppedFramesPerThousand)
         result.failures = (outcome.failures + (beside?.outcome.failures ?? [])).summed
         if var split = outcome.split, Set(kinds.map(\.writes)).count == 2 {
             if let imports = beside?.outcome.series { split.writes.add(imports) }

@@ -93,5 +93,11 @@ enum Warnings {
         return ["a read lease answered \(percent(leasedShare)) of the reads, and the others waited for a barrier"]
     }
 
+    /// From one dropped frame in 1,000 requests on. Each costs a second read, and two more lines in the disclosure log.
+    static func ofDroppedFrames(perThousand: Double?) -> [String] {
+        guard let perThousand, perThousand >= 1 else { return [] }
+        return ["\((perThousand * 10).rounded() / 10) frames were dropped for each 1,000 requests: reads that were logged ahead of their barrier had to be repeated"]
+    }
+
     private static func percent(_ share: Double) -> String { "\(Int((share * 100).rounded())) %" }
 }

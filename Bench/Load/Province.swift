@@ -31,8 +31,9 @@ package enum Province {
         }
     }
 
-    /// The citizen's number, which ends with 0. It is unique among 100,000,000 records.
+    /// The citizen's number, which ends with 0. It is unique among 100,000,000 records. No real number begins with 999,
+    /// so no citizen's answer shows these reads.
     static func citizen(of record: UInt64) -> UInt64 {
-        24_000_000_000 + record % 1_000_000 * 1_000 + record / 1_000_000 * 10
+        999_000_000_000 + record % 1_000_000 * 1_000 + record / 1_000_000 * 10
     }
 }

@@ -18,6 +18,9 @@ package struct Workload: Sendable, Equatable {
     package enum Reads: String, Sendable, CaseIterable {
         case lease
         case readIndex = "read-index"
+
+        /// The mode's name in a report.
+        package var words: String { self == .lease ? "read lease" : "ReadIndex" }
     }
 
     package enum ImportOrder: String, Sendable, CaseIterable { case key, scattered }

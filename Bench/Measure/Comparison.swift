@@ -49,6 +49,8 @@ package struct Comparison: Codable, Sendable, Equatable {
         package var writeP50, writeP99: UInt64?
         /// Processor time of the target for each operation, nanoseconds.
         package var processorNanoseconds: Double?
+        /// The same by role and thread.
+        package var cost: RequestCost?
         /// As `OperationResult` has them, of all kinds in the measured load together; absent in results of before.
         package var errors, late, skipped: UInt64?
 

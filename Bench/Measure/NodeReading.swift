@@ -6,6 +6,14 @@ package struct NodeReading: Sendable, Equatable {
     /// The processor time since the process began.
     package var processorSeconds: Double
     package var residentBytes: UInt64
+    /// The processor time by thread, as in `ProcessTime`. Nodes of earlier releases lack this and the next two.
+    package var threadSeconds: [String: Double] = [:]
+    /// `read-index` or `lease`.
+    package var readMode: String?
+    /// `kho_dropped_frames_total`, which only query nodes have.
+    package var droppedFrames: UInt64?
+
+    fileprivate var time: ProcessTime { ProcessTime(name: name, seconds: processorSeconds, threads: threadSeconds) }
 
     package init(name: String, version: String, processorSeconds: Double, residentBytes: UInt64) {
         self.name = name
@@ -23,6 +31,14 @@ extension ProcessUsage {
         guard seconds.allSatisfy({ $0 >= 0 }) else { return nil }
         self.init(
             processorSeconds: seconds.reduce(0, +), residentBytes: after.reduce(0) { $0 + $1.residentBytes },
-            byProcess: zip(after, seconds).map { "\($0.name): \(($1 * 100).rounded() / 100) s" })
+            byProcess: zip(after, seconds).map { "\($0.name): \(($1 * 100).rounded() / 100) s" },
+            processes: zip(before, after).map { $1.time.since($0.time) })
+    }
+
+    /// Sets `droppedFrames` to the increase between two readings, unless a node is missing or has restarted.
+    package mutating func countDroppedFrames(from before: [NodeReading], to after: [NodeReading]) {
+        let (old, new) = (before.compactMap(\.droppedFrames), after.compactMap(\.droppedFrames))
+        guard !old.isEmpty, old.count == new.count, zip(old, new).allSatisfy({ $0 <= $1 }) else { return }
+        droppedFrames = zip(old, new).reduce(0) { $0 &+ ($1.1 - $1.0) }
     }
 }

@@ -14,23 +14,24 @@ package struct ProcessMeter: Sendable {
     }
 
     private let subjects: [Subject]
-    private let before: [Double]
+    private let before: [ProcessTime]
 
     /// Remembers what each has used so far.
     package init(_ subjects: [Subject]) {
         self.subjects = subjects
         let family = Self.families()
-        before = subjects.map { Self.seconds($0.pid, family) }
+        before = subjects.map { Self.time($0, family) }
     }
 
     /// What they used since, and what memory they hold now; nil if there are none.
     package var usage: ProcessUsage? {
         guard !subjects.isEmpty else { return nil }
         let family = Self.families()
-        var usage = ProcessUsage(processorSeconds: 0, residentBytes: 0, anonymousBytes: 0, byProcess: [], anonymousBytesByProcess: [:])
+        var usage = ProcessUsage(processorSeconds: 0, residentBytes: 0, anonymousBytes: 0, byProcess: [], anonymousBytesByProcess: [:], processes: [])
         for (subject, before) in zip(subjects, before) {
             // One that was started again meanwhile begins at nothing.
-            let seconds = max(0, Self.seconds(subject.pid, family) - before)
+            let time = Self.time(subject, family).since(before), seconds = time.seconds
+            usage.processes?.append(time)
             let (resident, anonymous) = Self.memory(subject.pid, family)
             usage.processorSeconds += seconds
             usage.residentBytes += resident
@@ -66,9 +67,26 @@ package struct ProcessMeter: Sendable {
     }
 
     /// The fields of `/proc/PID/stat` behind the name, which may hold blanks: the state is the first.
-    private static func stat(_ pid: Int32) -> [Substring]? {
-        guard let text = try? String(contentsOfFile: "/proc/\(pid)/stat", encoding: .utf8), let end = text.lastIndex(of: ")") else { return nil }
-        return text[text.index(after: end)...].split(separator: " ")
+    private static func stat(_ pid: Int32) -> [Substring]? { stat(in: "/proc/\(pid)")?.fields }
+
+    private static func stat(in folder: String) -> (name: Substring, fields: [Substring])? {
+        guard let text = try? String(contentsOfFile: folder + "/stat", encoding: .utf8), let end = text.lastIndex(of: ")") else { return nil }
+        return (text[..<end].drop { $0 != "(" }.dropFirst(), text[text.index(after: end)...].split(separator: " "))
+    }
+
+    /// The time so far, with the threads that a node's metrics have too.
+    private static func time(_ subject: Subject, _ family: [Int32: [Int32]]) -> ProcessTime {
+        var time = ProcessTime(name: subject.name, seconds: seconds(subject.pid, family))
+        let tasks = "/proc/\(subject.pid)/task"
+        var seen: Set<Substring> = []
+        for id in (try? FileManager.default.contentsOfDirectory(atPath: tasks)) ?? [] {
+            // A thread starts with its creator's name. The oldest of a name is listed first, and is the real one.
+            guard let (name, fields) = stat(in: "\(tasks)/\(id)"), fields.count > 12, seen.insert(name).inserted,
+                let thread = name.hasPrefix(ProcessTime.loops) ? ProcessTime.loops : ProcessTime.serialThreads.first(where: { $0 == name })
+            else { continue }
+            time.threads[thread, default: 0] += fields[11...12].reduce(0) { $0 + (Double($1) ?? 0) } / Double(sysconf(Int32(_SC_CLK_TCK)))
+        }
+        return time
     }
 
     private static func seconds(_ pid: Int32, _ family: [Int32: [Int32]]) -> Double {

@@ -24,6 +24,8 @@ package struct RunResult: Codable, Sendable, Equatable {
     package var limits: [CheckResult]?
     /// Processor time and memory of the processes of the target, summed, over the measurement.
     package var usage: ProcessUsage?
+    /// The same for one request, by role and thread. Absent in results of earlier releases.
+    package var cost: RequestCost?
     /// What the generator gave in this shape against the null server, operations a second; absent if nobody measured it.
     package var ceilingPerSecond: Double?
     /// Of the reads of a workload that asks for it, the share that a read lease answered, 0 to 1; absent if the target does not say.
@@ -149,6 +151,8 @@ package struct TargetDescription: Codable, Sendable, Equatable {
 
     /// The `name` of a cluster that somebody else runs.
     package static let runningCluster = "kho-cluster"
+    /// The `consistency` of such a cluster if no metrics name its read mode.
+    package static let unknownReadMode: String = "linearizable; read mode not known"
     /// In the `configuration` of such a cluster: the words in an endpoint's line, and the line of a run without metrics.
     package static let roundTrip = "round trip", unmetered = "not known without --metrics: the nodes' processor time"
 
@@ -312,6 +316,10 @@ package struct ProcessUsage: Codable, Sendable, Equatable {
     package var byProcess: [String]
     /// Resident and not of a file, by the same names.
     package var anonymousBytesByProcess: [String: UInt64]?
+    /// Processor time by process and thread. Absent in results of earlier releases.
+    package var processes: [ProcessTime]?
+    /// The increase of the query nodes' `kho_dropped_frames_total`; absent if it was not read.
+    package var droppedFrames: UInt64?
 }
 
 package struct CheckResult: Codable, Sendable, Equatable {

@@ -17,6 +17,7 @@ package enum ComparisonReport {
         }
         page.section("In one process, beside mdb_get", (comparison.engines ?? []).map(EngineReport.summary).joined(""))
         page.section("What each target promises", promises(view))
+        page.section("Processor time of a request", CostView.section(view))
         page.section("Rate against p99", rates(view, &page))
         page.section("Latency by percentile", percentiles(view, &page))
         page.section("Over time", time(view, &page))
@@ -139,7 +140,7 @@ package enum ComparisonReport {
                 return pictures.isEmpty ? "" : "<h3>\(workload), \(shape.title)</h3>\n<div class=\"grid\">\(pictures)</div>\n"
             }.joined("")
         }.joined("").prefixed(by: """
-            <p>Of each target the run that is nearest to the median of its rounds, each on its own scales: this shows steadiness, not rank. Solid: p99; dashed: p50.
+            <p>Of each target the run that is nearest to the median of its rounds, each on its own scales: this shows steadiness, not rank. Solid: p99; dashed: p50; dotted: the longest time.
             Uprights: what was done to the target. Of works in which nothing was done, the closed load with the most under way and the highest rate
             stand for the others. The seconds as figures, and the other runs, are in the reports of the runs.</p>
 

@@ -10,6 +10,7 @@ package enum RunReport {
         page.section("Over time", run.drawnSeries.map { time(run, $0.name, $0.points, &page) }.joined(""))
         page.section("Rate against p99", run.drawnSeries.map { rates(run, $0.name, $0.points, &page) }.joined(""))
         page.section("Figures", figures(run))
+        page.section("Processor time of a request", CostView.section(run.cost))
         page.section("Generators", generators(run))
         if let profile = run.profile { page.section("Where the processors’ time went", ProfileView.tables(profile)) }
         page.section(
@@ -80,7 +81,9 @@ package enum RunReport {
         let errors = series.contains { $0.errors > 0 } ? " Crosses: seconds with errors." : ""
         let events = series.contains { $0.event != nil } ? " Dashed uprights: what was done to the target." : ""
         return page.figure(
-            drawing, legend: Legend.of([plot.throughput, plot.latency.p99], markers: false, thin: "p50"),
+            drawing, legend: Legend.of(
+                [plot.throughput] + (series.contains { $0.p99 != nil } ? [plot.latency.p99] : []), markers: false,
+                thin: series.contains { $0.p50 != nil } ? "p50" : nil, tail: "longest"),
             caption: "All \(kind) that succeeded\(run.load.model == .open ? ", each in the second in which it was due" : "").\(events)\(errors)", table: table)
     }
 

@@ -52,6 +52,8 @@ final class KhoTarget: Target {
         folder = try TemporaryFolder(prefix: "kho-bench")
         cluster = LocalCluster(name: "bench", folder: folder.path, programs: programs)
         cluster.extraConfiguration = Self.configuration
+        let ports = Dictionary(uniqueKeysWithValues: zip((storageNodes + 1)..., HeldPort.forGood(queryNodes)).map { ("n\($0)", $1) })
+        cluster.placement = { .init(metricsPort: ports[$0]) }
     }
 
     var processes: [ProcessMeter.Subject] {
@@ -154,6 +156,15 @@ final class KhoTarget: Target {
 
     var logsReads: Bool { true }
 
+    /// The metrics of the query nodes; none without `curl`.
+    var queryReadings: [NodeReading] {
+        let addresses = cluster.queryNodes.compactMap(\.placement.metricsPort).map { "127.0.0.1:\($0)" }
+        return (try? NodeMetrics(addresses, cluster: cluster.name).read()) ?? []
+    }
+
+    /// Only logged reads drop frames, and `/proc` has the rest.
+    func nodeReadings() -> [NodeReading] { isLogged ? queryReadings : [] }
+
     func loggedKeys() throws -> UInt64 { try disclosed.count(in: cluster.queryNodes.map { $0.folder + "/disclosures" }) }
 
     func readGrounds() async throws -> ReadGrounds? {
@@ -248,7 +259,7 @@ final class KhoTarget: Target {
             name: name, version: Version.current, durability: "fdatasync\(storageNodes == 3 ? " on a majority of three" : "") before the answer",
             replication: "\(storageNodes) storage node\(storageNodes > 1 ? "s" : ""), Raft; \(queryNodes) query node\(queryNodes > 1 ? "s" : "")",
             encryption: "TLS 1.3 with certificates on both sides, between nodes too", filtering: filtering + commune + logging,
-            consistency: workload.reads == .lease ? "linearizable, read lease" : "linearizable, ReadIndex",
+            consistency: "linearizable, \(workload.reads.words)",
             configuration: ["storage.map_size = 32GiB", "log.level = notice", "backup.key = a file"])
     }
 

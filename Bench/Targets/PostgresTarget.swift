@@ -16,6 +16,10 @@ final class PostgresTarget: Target {
     private let initdb: String, server: String, psql: String
     private let port = HeldPort()
     private var process: ChildProcess?
+    private let hasStandby: Bool
+    private var standby: ChildProcess?
+    /// The name of the target with a standby.
+    static let withStandby = "postgres-standby"
     private var shape = DataShape()
     private static let folders = [getenv("KHO_POSTGRES").map { String(cString: $0) } ?? "/usr/lib/postgresql/15/bin"]
     static let database = "bench"
@@ -23,20 +27,24 @@ final class PostgresTarget: Target {
         "shared_buffers = 1GB", "max_connections = 300", "max_wal_size = 8GB", "ssl = on", "ssl_min_protocol_version = 'TLSv1.3'",
     ]
 
-    init(sharesSync: Bool, programs: String) throws {
+    init(sharesSync: Bool, hasStandby: Bool = false, programs: String) throws {
         self.sharesSync = sharesSync
-        name = sharesSync ? "postgres-batch" : "postgres"
-        func find(_ name: String) throws -> String {
-            // Beside a server's folder PATH may hold wrappers.
-            for folder in Self.folders where access(folder + "/" + name, X_OK) == 0 { return folder + "/" + name }
-            return try Programs.find(name, package: "postgresql-15")
-        }
-        (initdb, server, psql) = (try find("initdb"), try find("postgres"), try find("psql"))
+        self.hasStandby = hasStandby
+        name = hasStandby ? Self.withStandby : sharesSync ? "postgres-batch" : "postgres"
+        (initdb, server, psql) = (try Self.find("initdb"), try Self.find("postgres"), try Self.find("psql"))
         folder = try TemporaryFolder(prefix: "kho-bench-postgres")
         certificates = try Certificates(in: folder.path, programs: programs)
     }
 
-    var processes: [ProcessMeter.Subject] { process.map { [ProcessMeter.Subject(name: "postgres", pid: $0.pid)] } ?? [] }
+    private static func find(_ name: String) throws -> String {
+        // Beside a server's folder PATH may hold wrappers.
+        for folder in folders where access(folder + "/" + name, X_OK) == 0 { return folder + "/" + name }
+        return try Programs.find(name, package: "postgresql-15")
+    }
+
+    var processes: [ProcessMeter.Subject] {
+        [("postgres", process), ("standby", standby)].compactMap { name, child in child.map { ProcessMeter.Subject(name: name, pid: $0.pid) } }
+    }
 
     private var data: String { folder.path + "/data" }
     /// Tables and indexes. What the server keeps in memory of its own is no file.
@@ -61,7 +69,7 @@ final class PostgresTarget: Target {
         ]
         let old = try Files.text(data + "/postgresql.conf")
         try Files.write(old + "\n" + (configuration + local).joined(separator: "\n") + "\n", to: data + "/postgresql.conf")
-        try Files.write("hostssl all all 127.0.0.1/32 trust clientcert=verify-ca\n", to: data + "/pg_hba.conf")
+        try Files.write("hostssl all,replication all 127.0.0.1/32 trust clientcert=verify-ca\n", to: data + "/pg_hba.conf")
         for name in ["server.crt", "server.key", "ca.crt"] {
             try Files.write(try Files.bytes(certificates.folder + "/" + name), to: data + "/" + name)
             try own(data + "/" + name)
@@ -71,13 +79,44 @@ final class PostgresTarget: Target {
         process = try ChildProcess(command[0], Array(command.dropFirst()), output: log, errors: log)
         try await Servers.waitForPort(port.number, process, log: log, name: name)
         try await makeSchema()
+        if hasStandby { try await startStandby() }
+    }
+
+    /// Copies the primary, and makes each commit wait until the copy has synced it. The standby shows the server's certificate.
+    private func startStandby() async throws {
+        let home = folder.path + "/standby", log = folder.path + "/standby.log", ownPort = HeldPort.forGood(1)[0]
+        try Files.makeFolder(home)
+        try own(home)
+        chmod(home, 0o700)
+        let primary = "host=127.0.0.1 port=\(port.number) user=postgres sslmode=verify-ca sslrootcert=\(data)/ca.crt sslcert=\(data)/server.crt sslkey=\(data)/server.key"
+        try run(Self.find("pg_basebackup"), ["-d", primary, "-D", home, "-R", "-C", "-S", "standby", "-c", "fast", "--no-sync"])
+        let command = asServer(server, ["-D", home, "-p", "\(ownPort)"])
+        standby = try ChildProcess(command[0], Array(command.dropFirst()), output: log, errors: log)
+        try await Servers.waitForPort(ownPort, standby, log: log, name: name)
+        try sql("ALTER SYSTEM SET synchronous_standby_names = '*'; SELECT pg_reload_conf();", database: Self.database)
+        configuration.append("synchronous_standby_names = '*'")
+        try await waitForStandby()
+    }
+
+    /// Waits until the standby is synchronous and has replayed everything, so that no run pays for earlier writes.
+    func waitForStandby() async throws {
+        guard hasStandby else { return }
+        let end = MonotonicTime.now().adding(milliseconds: 600_000)
+        let question = "SELECT 'level' FROM pg_stat_replication WHERE sync_state = 'sync' AND replay_lsn >= pg_current_wal_flush_lsn();"
+        while try !query(question, database: Self.database, user: "postgres").output.contains("level") {
+            guard standby?.isRunning == true, MonotonicTime.now() < end else { throw BenchError("\(name): the standby has stopped, or did not catch up in 10 minutes") }
+            try await Task.sleep(for: .milliseconds(100))
+        }
     }
 
     func stop() {
         // SIGINT: sessions are ended, and the server's children with it.
-        process?.signal(SIGINT)
-        if process?.wait(atMostMilliseconds: 10_000) == nil { process?.destroy() }
+        for server in [standby, process].compactMap({ $0 }) {
+            server.signal(SIGINT)
+            if server.wait(atMostMilliseconds: 10_000) == nil { server.destroy() }
+        }
         process = nil
+        standby = nil
         folder.remove()
     }
 

@@ -151,6 +151,7 @@ extension Target {
         case "kho": return try KhoTarget(programs: programs, queryNodes: queryNodes)
         case "etcd": return try EtcdTarget(programs: programs)
         case "postgres", "postgres-batch": return try PostgresTarget(sharesSync: name == "postgres-batch", programs: programs)
+        case PostgresTarget.withStandby: throw BenchError("\(name) only takes a province's requests", remedy: "--workload province")
         case "lmdb": return try LMDBTarget()
         case "null", "null-nio": return NullTarget(isNIO: name == "null-nio", programs: programs)
         default: throw BenchError("there is no target \(name)", remedy: "it is one of \(names.joined(separator: ", "))")

@@ -1,6 +1,8 @@
 import ArgumentParser
 import BenchLoad
 import BenchTargets
+import Core
+import Cryptography
 import Foundation
 import Harness
 
@@ -12,27 +14,39 @@ struct PrepareCommand: ParsableCommand {
 
     @Option(help: "The folder for the files, and later for the certificates.") var out = ClusterOptions.folder
     @Option(help: "The code of a new agency, which owns the synthetic records.") var agency = "bench"
+    @Flag(
+        help: "Also writes what the workload province needs: 99 systems, a gateway, and a key that signs their tokens.")
+    var province: Bool = false
 
     func run() throws {
         let catalogue = try BenchCatalogue(agency: agency)
         let script = "\(out)/\(BenchCatalogue.scriptFile)"
-        let files = [
+        var files = [
             ("\(out)/\(BenchCatalogue.yamlFile)", catalogue.yaml),
             ("\(out)/\(BenchCatalogue.additionsFile)", catalogue.additions), (script, catalogue.script),
         ]
-        let elsewhere = "name a new folder: kho-bench prepare --agency \(agency) --out FOLDER"
+        let keyPath = "\(out)/\(BenchCatalogue.signingKeyFile)"
+        let key = !province ? nil : Files.exists(keyPath) ? try BenchCatalogue.signingKey(in: out) : KeyPair()
+        if let key {
+            files.insert(("\(out)/\(BenchCatalogue.provinceFile)", catalogue.provinceYAML(trusting: key)), at: 2)
+        }
+        let elsewhere =
+            "name a new folder: kho-bench prepare --agency \(agency) --out FOLDER\(province ? " --province" : "")"
         for (path, text) in files where Files.exists(path) && (try? Files.text(path)) != text {
             throw BenchError("\(path) exists and has other content", remedy: elsewhere)
         }
         do {
             try FileManager.default.createDirectory(atPath: out, withIntermediateDirectories: true)
+            if let key, !Files.exists(keyPath) {
+                try FileAccess.create(keyPath, Array(key.privatePEM.utf8), mode: 0o600)
+            }
             for (path, text) in files { try Files.write(text, to: path) }
         } catch {
             throw BenchError("cannot write into the folder \"\(out)\"", remedy: elsewhere)
         }
         Output.say(
             """
-            wrote \(files[0].0), \(files[1].0) and \(script)
+            wrote \(files.dropLast().map(\.0).joined(separator: ", ")) and \(script)
             An administrator of the cluster reads them and runs, with the directory of ca.key:
               sh \(ClusterAccess.quoted(script)) certificates
             That adds certificates to the folder. Then load records, with your query nodes:
@@ -69,7 +83,7 @@ struct LoadCommand: AsyncParsableCommand {
         let dataset: SyntheticDataset = try TargetChoice.dataset(for: chosen, connections: 0)
         let valueBytes: Int = valueBytes ?? chosen.valueBytes
         let target = try await ClusterTarget(try cluster.access(), dataset)
-        let session = TargetSession(target, records: records, valueBytes: valueBytes, isRegister: dataset == .register)
+        let session = TargetSession(target, records: records, valueBytes: valueBytes, content: dataset.content)
         target.start(session.shape)
         let load = try await target.data.beginLoad(records: records, valueBytes: valueBytes)
         let total = Output.grouped(Double(records))

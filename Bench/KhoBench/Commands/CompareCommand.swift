@@ -23,21 +23,25 @@ struct CompareCommand: AsyncParsableCommand {
             """)
 
     @Flag(help: "The runs and the aims of the documentation's table.") var table = false
-    @Option(help: "With --table, only the aims that need this workload, with both sides of their ratios.") var only: String?
+    @Option(help: "With --table, only the aims that need one of these workloads (with commas), with both sides of their ratios.") var only: String?
     @Option(help: "Targets, with commas; with --table, only aims that these can show.") var target = "kho,redis-tls"
     @Option(help: "Workloads, with commas.") var workload = "lgsp-lookup"
     @Option(help: "Shapes, with commas.") var shapes = "1x1,16x16,64x1,64x64"
     @Option(help: "Rounds.") var rounds = 5
     @Option(help: "The folder with kho and khod of another build, which takes part beside this one as \(earlier).") var before: String?
     @OptionGroup var options: MeasureOptions
+    @OptionGroup var open: OpenLoadOptions
     @OptionGroup var placement: PlacementOptions
 
     private static let earlier = ComparisonPlan.earlier
 
     func validate() throws {
         guard (1...100).contains(rounds) else { throw ValidationError("--rounds is from 1 to 100, not \(rounds)") }
-        if let only, !table || !ComparisonPlan.table.lines.contains(where: { $0.workload == only }) {
+        if let only, !table || !only.split(separator: ",", omittingEmptySubsequences: false).allSatisfy({ name in ComparisonPlan.table.lines.contains { $0.workload == name } }) {
             throw ValidationError("--only needs --table and one of its workloads, as in --table --only logged-lookup")
+        }
+        guard open.connections == nil || !table && shapes.contains("open-") else {
+            throw ValidationError("--connections is for open loads outside the table, as in --shapes open-2000")
         }
         guard before == nil || target.split(separator: ",").contains("kho") else {
             throw ValidationError("--before needs kho among the targets")
@@ -99,7 +103,7 @@ struct CompareCommand: AsyncParsableCommand {
         func measure(_ line: ComparisonPlan.Line, of session: TargetSession, _ round: Int) async throws {
             guard let workload = workloads[line.workload] else { return }
             let isEarlier = line.target == Self.earlier
-            var request = options.request(line.shape, isEarlier ? earlierEnvironment : environment, ceilings: ceilings, round: round)
+            var request = options.request(open.applied(to: line.shape), isEarlier ? earlierEnvironment : environment, ceilings: ceilings, round: round)
             request.seconds *= plan.length(of: line)
             request.isKeptOnSignal = true
             let (result, histograms) = try await session.measure(workload, request)
@@ -166,7 +170,7 @@ struct CompareCommand: AsyncParsableCommand {
             let runs = comparison.runs.filter { $0.target == line.target && $0.workload == line.workload && $0.shape == line.shape.description }
             let rates = runs.map(\.perSecond)
             let range = "(\(Output.grouped(rates.min() ?? 0)) – \(Output.grouped(rates.max() ?? 0)))"
-            let name = "\(Output.padded(line.target, 14)) \(Output.padded(line.workload, 23)) \(Output.padded(line.shape.description, 9))"
+            let name = "\(Output.padded(line.target, 16)) \(Output.padded(line.workload, 23)) \(Output.padded(line.shape.description, 9))"
             let model = line.shape.ratePerSecond == nil ? "closed" : "open  "
             var text = "\(name) \(model) \(Output.padded(Output.grouped(median), 9, right: true))/s "
             text += costs[line].map { Output.padded(range, 23) + String(format: " %7.2f µs processor", $0 / 1_000) } ?? range
@@ -181,7 +185,7 @@ struct CompareCommand: AsyncParsableCommand {
         Output.say("\nwhat each promises (\"/\" parts what differs with the work)")
         for target in plan.targets {
             let promises = (comparison.promises ?? []).filter { $0.target.name == target }
-            if let version = promises.first?.target.version { Output.say("\(Output.padded(target, 14)) \(version) · \(promises.words)") }
+            if let version = promises.first?.target.version { Output.say("\(Output.padded(target, 16)) \(version) · \(promises.words)") }
         }
         Output.aims(comparison.aims)
         if comparison.rounds < 5 { Output.say("warning: fewer than 5 rounds; medians of so few are not to be quoted") }

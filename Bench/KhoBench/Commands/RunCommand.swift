@@ -22,11 +22,12 @@ struct RunCommand: AsyncParsableCommand {
             Exit status: 1 after an error or a failed check, 2 by --stop-at, 3 by --fail-at, 130 after Ctrl-C, which keeps what was measured.
             """)
 
-    @Option(help: "kho, redis, redis-tls, redis-tls-io, redis-repl, redis-repl-io, etcd, postgres, postgres-batch, lmdb, null (knows nothing, on epoll and OpenSSL), null-nio (the same on swift-nio).") var target = "kho"
+    @Option(help: "kho, redis, redis-tls, redis-tls-io, redis-repl, redis-repl-io, etcd, postgres, postgres-standby (for province), postgres-batch, lmdb, null (knows nothing, on epoll and OpenSSL), null-nio (the same on swift-nio).") var target = "kho"
     @Option(help: "The name of a built-in workload, or the path of a .toml file.") var workload = "lgsp-lookup"
     @Option(help: "64x16, open-5000. (default: 64x16; 4x4 for a workload that imports; 16x64 for one that writes to a running cluster with --start-at)") var shape: String?
     @Flag(help: "Looks where the processors' time goes, with perf and as root.") var profile = false
     @OptionGroup var options: MeasureOptions
+    @OptionGroup var open: OpenLoadOptions
     @OptionGroup var placement: PlacementOptions
     @OptionGroup var start: StartOptions
     @OptionGroup var stop: StopOptions
@@ -36,6 +37,9 @@ struct RunCommand: AsyncParsableCommand {
     func validate() throws {
         try choice.validate(target: target, options)
         _ = try placement.placement(placesTargets: !choice.isRunningCluster)
+        guard open.connections == nil || shape?.hasPrefix("open-") == true else {
+            throw ValidationError("--connections is for an open load, such as --shape open-2000; a closed shape names its own, as in 1x64")
+        }
         guard !profile || !choice.isRunningCluster else { throw ValidationError("--profile sees only this machine: leave it out, and use --metrics") }
         guard !profile || options.seconds >= 2 else { throw ValidationError("--profile needs --seconds of at least 2, not \(options.seconds)") }
     }
@@ -48,7 +52,7 @@ struct RunCommand: AsyncParsableCommand {
         // A batch has a hundred times the bytes of a GET: 1,024 of them under way are more than a node takes from one principal.
         var chosen = try LoadShape(shape ?? (workload.imports ? "4x4" : sharesSessions(workload) ? "\(LoadShape.sharingConnections)x64" : "64x16"))
         if chosen.ratePerSecond != nil, sharesSessions(workload) { chosen.connections = LoadShape.sharingConnections }
-        return chosen
+        return open.applied(to: chosen)
     }
 
     func run() async throws {

@@ -74,6 +74,7 @@ struct SearchCommand: AsyncParsableCommand {
     @Option(help: "As p99=5ms.") var slo = "p99=5ms"
     @Option(help: "The rate to begin with.") var from = 2_000.0
     @OptionGroup var options: MeasureOptions
+    @OptionGroup var open: OpenLoadOptions
     @OptionGroup var placement: PlacementOptions
     @OptionGroup var stop: StopOptions
     @OptionGroup(title: "A running cluster") var choice: TargetChoice
@@ -94,14 +95,14 @@ struct SearchCommand: AsyncParsableCommand {
         // A comparison of one target: its report has the picture of the rate against p99.
         var comparison = Comparison(beganAt: WallClock.now() / 1_000, environment: environment, rounds: 1, runs: [], warnings: [], aims: [])
         try await Stage.whileSet {
-            let session = try await choice.session(target, workload, connections: LoadShape.openConnections, options)
+            let session = try await choice.session(target, workload, connections: open.connections ?? LoadShape.openConnections, options)
             if let cluster = await session.cluster { try objective.checkReachable(over: await cluster.roundTrips) }
             var held: Double?
             var failed: Double?
             var rate = from
             do {
                 while failed == nil || failed! / (held ?? 1) > 1.05 {
-                    let shape = LoadShape(connections: LoadShape.openConnections, depth: LoadShape.openDepth, ratePerSecond: rate.rounded())
+                    let shape = open.applied(to: LoadShape(connections: LoadShape.openConnections, depth: LoadShape.openDepth, ratePerSecond: rate.rounded()))
                     var request = options.request(shape, environment, ceilings: [:])
                     request.control = control
                     request.isKeptOnSignal = true

@@ -25,7 +25,9 @@ struct TargetChoice: ParsableArguments {
     @OptionGroup var cluster: ClusterOptions
     @Option(
         parsing: .upToNextOption,
-        help: "Metrics pages of that cluster's nodes, as http://q1:7403/metrics, for their processor time.")
+        help:
+            "Metrics pages of that cluster's nodes, as http://q1:7403/metrics, for their processor time, a projection of capacity and the read mode."
+    )
     var metrics: [String] = []
     @OptionGroup var chosen: DatasetOptions
 
@@ -79,25 +81,29 @@ struct TargetChoice: ParsableArguments {
                 remedy: target.data.loadCommand(wanted))
         }
         let session = TargetSession(
-            target, records: load.records, valueBytes: load.valueBytes, isRegister: dataset == .register)
+            target, records: load.records, valueBytes: load.valueBytes, content: dataset.content)
         target.start(session.shape)
         if workload.imports || workload.backgroundImports > 0 {
             session.importNext = try await target.data.takeImportRange()
         }
         for line in target.findings { Output.say(line) }
         Output.say("\(Output.grouped(Double(load.records))) records of \(load.valueBytes) bytes are loaded")
-        if workload.isLogged { Output.note(Self.loggingWarning) }
+        if workload.isLogged { Output.note(Self.loggingWarning(for: dataset)) }
         return session
     }
 
     /// The sizes are those of the shapes 64x16 and 1x1: reads that arrive together share a line.
-    private static let loggingWarning: String = """
-        warning: each read adds about 65 to 350 bytes to a query node's disclosure log: 0.4 to 2 GB a minute at \
-        100,000 reads/s
-          The lines stay for [disclosures] keep_days, also after clean. A node without room for more shows no \
-        personal data to anybody.
-          A fixed rate bounds them, as in run --shape open-1000.
-        """
+    /// A province's requests share none.
+    private static func loggingWarning(for dataset: SyntheticDataset) -> String {
+        let (bytes, gigabytes) = dataset == .province ? ("800", "5") : ("65 to 350", "0.4 to 2")
+        return """
+            warning: each read adds about \(bytes) bytes to a query node's disclosure log: \(gigabytes) GB a minute at \
+            100,000 reads/s
+              The lines stay for [disclosures] keep_days, also after clean. A node without room for more shows no \
+            personal data to anybody.
+              A fixed rate bounds them, as in run --shape open-1000.
+            """
+    }
 
     /// The dataset of a workload. Throws if a consumer cannot run it.
     static func dataset(for workload: Workload, connections: Int) throws -> SyntheticDataset {

@@ -25,8 +25,8 @@ package final class LoggedAnswers: Sendable {
     /// Whether an answer was logged although none may be. No request is sent after that.
     package var isViolated: Bool { interruption != nil && count > 0 }
 
-    func add() {
-        answers.wrappingAdd(1, ordering: .relaxed)
+    func add(_ count: UInt64 = 1) {
+        answers.wrappingAdd(count, ordering: .relaxed)
         interruption?.request(because: "a read was logged without --allow-logged-reads")
     }
 }

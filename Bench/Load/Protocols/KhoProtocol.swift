@@ -13,6 +13,8 @@ package struct KhoSpeech: Sendable {
     package var question: Question?
     /// A token for each commune of a `Province`, if a gateway asks for them.
     package var tokens: [[UInt8]] = []
+    /// Counts the records that came with the id of a line in the disclosure log.
+    package var logged: LoggedAnswers?
 
     package init(shape: DataShape, dataset: DatasetID, deniedDataset: DatasetID, writes: Bool) {
         self.shape = shape
@@ -37,6 +39,8 @@ struct KhoProtocol: LoadProtocol {
     private(set) var signals: ServerSignals = ServerSignals()
     /// Records of a scan that has not ended, by slot.
     private var scanned: [UInt32] = []
+    /// Those of them that came with the id of a line.
+    private var scannedAndLogged: [UInt32] = []
     /// Where an answer's content begins: behind `ReplyInfo`.
     private static let infoBytes = 32
     /// Batches that a scan may send without being asked for more; none here has as many.
@@ -152,8 +156,12 @@ struct KhoProtocol: LoadProtocol {
     }
 
     private mutating func beginScan(_ slot: Int) {
-        while scanned.count <= slot { scanned.append(0) }
+        while scanned.count <= slot {
+            scanned.append(0)
+            scannedAndLogged.append(0)
+        }
         scanned[slot] = 0
+        scannedAndLogged[slot] = 0
     }
 
     /// In the layout of `Scan`, so that the filter needs no string.
@@ -225,6 +233,7 @@ struct KhoProtocol: LoadProtocol {
             guard body.count > Self.infoBytes else { throw ProtocolFailure("a RECORD of \(body.count) bytes") }
             // The record has its length ahead.
             guard bytes[body.lowerBound + Self.infoBytes] == 1 else { return Answer(slot: slot, outcome: .absent) }
+            if let logged = speech.logged, Self.isLogged(bytes, body) { logged.add() }
             return Answer(slot: slot, outcome: .found, value: min(body.upperBound, body.lowerBound + Self.infoBytes + 5)..<body.upperBound)
         case .written: return Answer(slot: slot, outcome: .written)
         case .scanBatch: return try scanBatch(slot, bytes, body)
@@ -277,14 +286,21 @@ struct KhoProtocol: LoadProtocol {
         }
     }
 
+    /// `ReplyInfo` ends with the id of the line, or with 0.
+    private static func isLogged(_ bytes: UnsafeRawBufferPointer, _ body: Range<Int>) -> Bool {
+        bytes.loadUnaligned(fromByteOffset: body.lowerBound + infoBytes - 8, as: UInt64.self) != 0
+    }
+
     private mutating func scanBatch(_ slot: Int, _ bytes: UnsafeRawBufferPointer, _ body: Range<Int>) throws(ProtocolFailure) -> Answer? {
         guard slot >= 0, slot < scanned.count, body.count >= Self.infoBytes + 4 else { throw ProtocolFailure("a SCAN_BATCH for no scan") }
         scanned[slot] += bytes.big32(body.lowerBound + Self.infoBytes)
+        if Self.isLogged(bytes, body) { scannedAndLogged[slot] += bytes.big32(body.lowerBound + Self.infoBytes) }
         let progress: ScanProgress
         do throws(DecodingError) { progress = try ScanBatch.progress(of: UnsafeRawBufferPointer(rebasing: bytes[body]).bytes) } catch {
             throw ProtocolFailure("a SCAN_BATCH that cannot be read")
         }
         guard progress != .more else { return nil }
+        speech.logged?.add(UInt64(scannedAndLogged[slot]))
         return Answer(slot: slot, outcome: scanned[slot] > 0 ? .found : .absent, records: scanned[slot], value: body)
     }
 }

@@ -50,6 +50,9 @@ package struct Merge {
         (result.readSeries, result.writeSeries) = (series(\.readSeries), series(\.writeSeries))
         (result.failures, result.limits) = (runs.flatMap { $0.failures ?? [] }.summed, nil)
         result.usage = usage
+        result.cost = parts[0].hasOwnServers ? nil : RequestCost(result)
+        result.target.consistency =
+            runs.map(\.target.consistency).first { $0 != TargetDescription.unknownReadMode } ?? first.target.consistency
         result.stolenShare = runs.compactMap(\.stolenShare).max()
         result.leasedShare = runs.compactMap(\.leasedShare).min()
         (result.ceilingPerSecond, result.restoredBytes, result.profile) = (nil, nil, nil)
@@ -120,6 +123,7 @@ package struct Merge {
         sum.processorSeconds = known.reduce(0) { $0 + $1.processorSeconds }
         sum.residentBytes = known.reduce(0) { $0 &+ $1.residentBytes }
         (sum.anonymousBytes, sum.anonymousBytesByProcess) = (nil, nil)
+        (sum.processes, sum.droppedFrames) = (nil, nil)
         sum.byProcess = zip(parts, known).flatMap { part, usage in usage.byProcess.map { "\(part.name): \($0)" } }
         return sum
     }

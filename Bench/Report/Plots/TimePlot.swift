@@ -60,15 +60,18 @@ struct TimePlot {
     }
 
     private func drawLatency(_ frame: Frame, _ x: Scale) -> HTML {
-        let shown = points.flatMap { [$0.p50, $0.p99].compactMap { $0 } }.filter { $0 > 0 }
+        let shown = points.flatMap { [$0.p50, $0.p99, $0.longest].compactMap { $0 } }.filter { $0 > 0 }
         guard let least = shown.min(), let most = shown.max() else {
-            return frame.axes + frame.nameAbove("\(latencyName): too few answers in each second for percentiles")
+            return frame.axes + frame.nameAbove("\(latencyName): no answers")
         }
         let ticks = Ticks.logarithmic(from: Double(least), to: Double(most), atMost: panelHeight > 100 ? 8 : 5)
         let y = Scale(from: ticks.from, to: ticks.to, start: frame.bottom, end: frame.top, isLogarithmic: true)
         var result = frame.rows(ticks.labelled.map { (y.place($0), Numbers.tick(nanoseconds: $0)) }) + frame.axes
         result += frame.nameAbove("\(latencyName), logarithmic")
-        for (series, member, classes) in [(latency.p99, \SeriesPoint.p99, "line"), (latency.p50, \SeriesPoint.p50, "line thin")] {
+        // Below 1,000 answers a second there is no p99, and only the longest time shows a stall.
+        let longest = Series(name: "longest", position: latency.p99.position)
+        let lines: [(Series, KeyPath<SeriesPoint, UInt64?>, String)] = [(longest, \.longest, "line tail"), (latency.p99, \.p99, "line"), (latency.p50, \.p50, "line thin")]
+        for (series, member, classes) in lines {
             // A second in which too few answers came parts the line.
             for stretch in points.split(whereSeparator: { $0[keyPath: member] == nil }) {
                 let line = stretch.map { point in
@@ -119,7 +122,13 @@ struct TimePlot {
         if let least = slow.min(), let most = slow.max() {
             words += "; p99 of each second between \(Numbers.duration(nanoseconds: least)) and \(Numbers.duration(nanoseconds: most))"
         }
+        if let longest = points.compactMap(\.longest).max() { words += "; the longest time \(Numbers.duration(nanoseconds: longest))" }
         for point in points { if let event = point.event { words += "; second \(point.second): \(event)" } }
         return words + "."
     }
+}
+
+extension SeriesPoint {
+    /// Nil for a second without an answer.
+    fileprivate var longest: UInt64? { max > 0 ? max : nil }
 }

@@ -38,11 +38,12 @@ enum Prose {
         let answered = operations.map { "\(Numbers.whole($0.succeeded)) \($0.kind) (\(Numbers.figure($0.perSecond)) a second)" }
         let errors = operations.reduce(0) { $0 &+ $1.errors }
         let warmUp = run.seconds.warmUp > 0 ? ", after \(Numbers.seconds(run.seconds.warmUp)) of warm-up whose figures were thrown away" : ""
+        let reads = run.target.name.hasPrefix("kho") ? " Reads were \(run.target.consistency)." : ""
         let ended = errors == 0 ? "none ended in an error" : Numbers.count(Int(clamping: errors), "ended in an error", "ended in errors")
         return """
             <p class="lead"><b>\(run.target.name)</b>\(run.target.version.isEmpty ? "" : " (\(run.target.version))") did the work <b>\(run.workload.name)</b> \
             on \(data(run.workload)), for \(Numbers.seconds(run.seconds.measure))\(warmUp). It was given \(load(run.load)). \
-            It answered \(answered.isEmpty ? "nothing" : Numbers.list(answered)); \(ended).\(latencies(operations))</p>
+            It answered \(answered.isEmpty ? "nothing" : Numbers.list(answered)); \(ended).\(latencies(operations))\(reads)</p>
             """
     }
 

@@ -3,14 +3,17 @@ import Core
 
 /// What an administrator adds to a cluster so that a tester can measure it. Every code begins with the agency's.
 package struct BenchCatalogue: Sendable, Equatable {
-    /// The principals. All but the owner are readers with agreements.
+    /// The principals with certificates. All but the owner and the province's gateway are readers with agreements.
     package enum System: String, CaseIterable, Sendable {
-        case owner, field, row, both, commune
+        case owner, field, row, both, commune, gateway
+
+        /// Those that every folder has.
+        static let consumers: [System] = allCases.filter { $0 != .gateway }
 
         /// The principal that sends a workload's requests.
         init(for workload: Workload) {
-            self =
-                workload.question?.isOfCommune == true ? .commune : Self(rawValue: workload.rights.rawValue) ?? .owner
+            let reader = workload.question?.isOfCommune == true ? .commune : Self(rawValue: workload.rights.rawValue)
+            self = workload.content == .province ? .gateway : reader ?? .owner
         }
     }
 
@@ -45,10 +48,10 @@ package struct BenchCatalogue: Sendable, Equatable {
     /// The dataset that says what was loaded. The readers have no right to it, so it also serves for denied reads.
     package var state: String { agency + "-state" }
     /// A consumer of the owner would see everything, so the readers have an agency of their own.
-    private var readers: String { agency + "-readers" }
+    var readers: String { agency + "-readers" }
 
     private static func readers(of dataset: SyntheticDataset) -> [System] {
-        [.field, .row, .both] + (dataset == .register ? [.commune] : [])
+        dataset == .province ? [] : [.field, .row, .both] + (dataset == .register ? [.commune] : [])
     }
 
     func agency(of system: System) -> String { system == .owner ? agency : readers }
@@ -81,7 +84,8 @@ package struct BenchCatalogue: Sendable, Equatable {
         return file([commune, list, right] + [.logged, .register].flatMap { [dataset($0)] + agreements($0) })
     }
 
-    private func file(_ objects: [String]) -> String {
+    /// A file for `kho apply` with these objects.
+    func file(_ objects: [String]) -> String {
         "# For measurements with kho-bench. \(Self.scriptFile) applies this file.\n"
             + objects.joined(separator: "\n---\n") + "\n"
     }
@@ -135,7 +139,7 @@ package struct BenchCatalogue: Sendable, Equatable {
 
     /// The administrator's commands. They can be run again, and fail if the cluster keeps an agreement revoked.
     package var script: String {
-        let all = System.allCases
+        let all = System.consumers
         let certificates = all.map {
             """
             [ -f "$authority/\(name(of: $0)).crt" ] ||
@@ -178,10 +182,10 @@ package struct BenchCatalogue: Sendable, Equatable {
                 fi
             done
             # Nor must the tester get somebody's key because its file has one of these names.
-            for pair in \(all.map { "\(name(of: $0)):\(principal(of: $0))" }.joined(separator: " ")); do
+            for pair in \(System.allCases.map { "\(name(of: $0)):\(principal(of: $0))" }.joined(separator: " ")); do
                 name=${pair%%:*}
                 if [ -f "$authority/$name.crt" ] && ! kho cert list --dir "$authority" -o csv |
-                    grep -q "^$name,consumer,kho://[^/]*/consumer/${pair#*:},"; then
+                    grep -Eq "^$name,[a-z]+,kho://[^/]*/(consumer|gateway)/${pair#*:},"; then
                     echo "$authority/$name.crt is not the certificate of ${pair#*:}; choose other codes:" >&2
                     echo "  \(prepareAnother)" >&2
                     exit 1
@@ -203,6 +207,7 @@ package struct BenchCatalogue: Sendable, Equatable {
                 cp "$authority/$name.crt" "$authority/$name.key" "$here"
             done
             cp "$authority/ca.crt" "$here"
+            \(provinceScript)
             echo "Give the directory $here to the tester."
 
             """
@@ -217,10 +222,13 @@ package struct BenchCatalogue: Sendable, Equatable {
             dataset in
             Self.readers(of: dataset).map { agreement(of: $0, on: dataset) }
         }
-        let systems: [System] = System.allCases.filter { $0 != .commune || hasAdditions }
+        let systems: [System] = System.consumers.filter { $0 != .commune || hasAdditions }
         var commands: [String] = (agreements + (hasAdditions ? [communes] : [])).map { "kho agreement revoke \($0)" }
+        let hasProvince: Bool = owned.contains(code(of: .province))
+        if hasProvince { commands.append("kho agreement revoke \(province.agreement)") }
         commands += datasets.filter(owned.contains).map { "kho dataset delete \($0)" }
         commands += systems.map { "kho principal delete \(principal(of: $0))" }
+        if hasProvince { commands += provinceRemoval }
         return commands + [readers, agency].map { "kho agency delete \($0)" }
     }
 }

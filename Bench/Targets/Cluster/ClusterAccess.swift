@@ -52,11 +52,19 @@ package struct ClusterAccess: Sendable {
         "\(askAdministrator)\n  if its rights were withdrawn or deleted since, begin anew: \(catalogue.prepareAnother)"
     }
 
-    /// The remedy when the folder or the catalogue is of a release without indexed and logged workloads.
-    var prepareAgain: String {
-        Files.exists("\(folder)/\(BenchCatalogue.additionsFile)")
-            ? askAdministrator
-            : "the folder is of an earlier release: kho-bench prepare --agency \(catalogue.agency) --out NEW-FOLDER"
+    /// The remedy when the cluster lacks a dataset. The folder may lack its file too.
+    func remedy(forMissing dataset: SyntheticDataset) -> String {
+        let prepare = "kho-bench prepare --agency \(catalogue.agency)"
+        if dataset == .province, !Files.exists("\(folder)/\(BenchCatalogue.provinceFile)") {
+            return "\(prepare) --province --out \(Self.quoted(folder))\n  then \(askAdministrator)"
+        }
+        return dataset == .records || Files.exists("\(folder)/\(BenchCatalogue.additionsFile)")
+            ? askAdministrator : "the folder is of an earlier release: \(prepare) --out NEW-FOLDER"
+    }
+
+    /// A token for each commune of the province, signed with the folder's key.
+    func tokens() throws -> [[UInt8]] {
+        try catalogue.province.tokens(signedBy: BenchCatalogue.signingKey(in: folder))
     }
 
     /// One of the catalogue's principals.
@@ -65,7 +73,8 @@ package struct ClusterAccess: Sendable {
         return Consumer(
             endpoints: endpoints,
             tls: KhoTLS(certificate: path + ".crt", key: path + ".key", authority: folder + "/ca.crt"),
-            principal: catalogue.principal(of: system), filesRemedy: "for new copies of the files \(askAdministrator)",
+            principal: system == .gateway ? nil : catalogue.principal(of: system),
+            filesRemedy: "for new copies of the files \(askAdministrator)",
             rightsRemedy: regainRights)
     }
 }

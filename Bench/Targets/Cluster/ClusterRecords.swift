@@ -59,7 +59,7 @@ package final class ClusterRecords: Sendable {
             guard let found = owned.first(where: { $0.code == code }) else {
                 throw BenchError(
                     "the agency \(catalogue.agency) has no dataset \(code)",
-                    remedy: synthetic == .records ? access.askAdministrator : access.prepareAgain)
+                    remedy: access.remedy(forMissing: synthetic))
             }
             // The generator writes fields by their numbers.
             let fields = found.schema.fields
@@ -73,7 +73,7 @@ package final class ClusterRecords: Sendable {
         }
         if synthetic == .register { _ = try dataset(catalogue.communes, ["name"]) }
         return (
-            try dataset(catalogue.code(of: synthetic), BenchCatalogue.recordFields, personal: synthetic.personalFields),
+            try dataset(catalogue.code(of: synthetic), synthetic.fields, personal: synthetic.personalFields),
             try dataset(catalogue.state, BenchCatalogue.stateFields)
         )
     }
@@ -179,8 +179,8 @@ package final class ClusterRecords: Sendable {
     /// The key in `state` of the record which says that the values are still those of the load.
     private var sealKey: [UInt8] { Array("seal-\(dataset)".utf8) }
 
-    /// For `logged`, half of the dataset's digest: a changed record might name a real person. A register is written
-    /// by runs that keep its indexed values, so its seal is constant.
+    /// For `logged`, half of the dataset's digest: a changed record might name a real person. The other datasets are
+    /// written by runs that keep their indexed values, so their seal is constant.
     private func seal() async throws -> Value {
         let summary: DatasetSummary? = try await client.describe(records)?.summary
         if dataset == .register, summary?.orders.contains("fold(f\(Register.holderField))") != true {

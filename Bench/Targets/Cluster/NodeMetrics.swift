@@ -1,3 +1,4 @@
+import BenchLoad
 import BenchMeasure
 import Harness
 
@@ -32,7 +33,8 @@ struct NodeMetrics {
         return readings
     }
 
-    private func reading(of page: String, at url: String) throws -> NodeReading {
+    /// Parses a metrics page. Throws unless it is that of a node of the cluster.
+    func reading(of page: String, at url: String) throws -> NodeReading {
         let lines = page.split(separator: "\n")
         let info = lines.first { $0.hasPrefix("kho_info{") } ?? ""
         // Names, roles and versions have no quotation marks or commas.
@@ -53,7 +55,13 @@ struct NodeMetrics {
         guard label("cluster") == cluster else {
             throw BenchError("\(url) is not of the cluster \(cluster)", remedy: "leave it out of --metrics")
         }
-        return NodeReading(
+        var reading = NodeReading(
             name: "\(role) \(name)", version: version, processorSeconds: seconds, residentBytes: UInt64(bytes))
+        for thread in [ProcessTime.loops] + ProcessTime.serialThreads {
+            reading.threadSeconds[thread] = value("kho_thread_cpu_seconds_total{thread=\"\(thread)\"}")
+        }
+        reading.readMode = Workload.Reads.allCases.map(\.rawValue).first { value("kho_read_mode{mode=\"\($0)\"}") == 1 }
+        reading.droppedFrames = value("kho_dropped_frames_total").map { UInt64($0) }
+        return reading
     }
 }

@@ -49,7 +49,12 @@ struct QueryNodes {
     func readings() -> [NodeReading] { (try? metrics.read()) ?? [] }
 
     func warnings(lacksUsage: Bool) -> [String] {
-        !metered.isEmpty && lacksUsage ? ["no processor time: a node's metrics did not answer, or it restarted"] : []
+        guard !metered.isEmpty else { return [] }
+        if lacksUsage { return ["no processor time: a node's metrics did not answer, or it restarted"] }
+        let missing = Set(nodes.map { "query \($0.welcome.node)" }).subtracting(metered.map(\.name))
+        return missing.sorted().map {
+            "--metrics lacks \($0): the processor time is too low, and a projection too high"
+        }
     }
 
     func description(dataset: String, filtering: String, isLogged: Bool) -> TargetDescription {
@@ -61,8 +66,15 @@ struct QueryNodes {
             durability: "fdatasync on a majority of the storage nodes before the answer",
             replication: "Raft, storage nodes not known; load on \(used) query node\(used > 1 ? "s" : "")",
             encryption: "TLS 1.3 with certificates on both sides, between nodes too",
-            filtering: filtering + logging, consistency: "linearizable; read mode not known",
+            filtering: filtering + logging, consistency: consistency,
             configuration: findings(dataset: dataset))
+    }
+
+    /// With the read mode that the metrics named at the start, and the present one if it is another.
+    private var consistency: String {
+        let named = (metered + readings()).map(\.readMode)
+        let modes = Workload.Reads.allCases.filter { named.contains($0.rawValue) }.map(\.words)
+        return modes.isEmpty ? TargetDescription.unknownReadMode : "linearizable, " + modes.joined(separator: " and ")
     }
 
     /// What a consumer has learnt of the cluster, and what it cannot learn.
@@ -81,7 +93,7 @@ struct QueryNodes {
                 ? TargetDescription.unmetered
                 : "processor time, other clients' work included, of: \(metered.map(\.name).joined(separator: ", "))")
         return lines + [
-            "not known to a consumer: read mode and storage nodes (an administrator's kho cluster status shows them)",
+            "not known to a consumer: storage nodes, and without --metrics the read mode (kho cluster status has both)",
             "not known: the nodes' configuration and machines, and the load of other clients",
             "the machine in the report is the generator's",
         ]

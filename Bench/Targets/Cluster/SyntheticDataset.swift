@@ -10,6 +10,8 @@ package enum SyntheticDataset: String, CaseIterable, Sendable {
     case logged
     /// A `Register` with three indexes.
     case register
+    /// The citizens of a `Province`, which only `prepare --province` adds.
+    case province
 
     /// The dataset that a workload runs on; nil if there is none.
     package init?(for workload: Workload) {
@@ -17,6 +19,7 @@ package enum SyntheticDataset: String, CaseIterable, Sendable {
         case (.plain, false): self = .records
         case (.plain, true) where workload.backgroundImports == 0: self = .logged
         case (.register, false), (.changingRegister, false): self = .register
+        case (.province, true): self = .province
         default: return nil
         }
     }
@@ -27,14 +30,23 @@ package enum SyntheticDataset: String, CaseIterable, Sendable {
         case .records: ""
         case .logged: " --workload logged-lookup"
         case .register: " --workload by-citizen"
+        case .province: " --workload province"
         }
     }
+
+    /// What its records hold.
+    package var content: DataShape.Content { self == .province ? .province : self == .register ? .register : .plain }
+
+    /// The names of its fields, in the order of their numbers.
+    var fields: [String] { self == .province ? Province.fields : BenchCatalogue.recordFields }
 
     /// The key of its `LoadMarker`.
     var markerKey: [UInt8] { Array((self == .records ? "load" : "load-" + rawValue).utf8) }
 
     /// The names of its personal fields.
-    var personalFields: [String] { self == .logged ? ["f\(DataShape.personField)"] : [] }
+    var personalFields: [String] {
+        self == .province ? Province.personalFields : self == .logged ? ["f\(DataShape.personField)"] : []
+    }
 
     /// The fields by which `isSynthetic` judges. Neither is personal.
     static let provingFields: [FieldID] = [DataShape.updatedField, DataShape.numberField].map {

@@ -27,7 +27,12 @@ final class PostgresProvince: ProvinceTarget {
     func stop() { postgres.stop() }
 
     func prepare(_ workload: Workload) async throws {
-        guard workload.content == .province, !isIndexed else { return }
+        if workload.content == .province, !isIndexed { try index() }
+        try await postgres.waitForStandby()
+    }
+
+    /// Builds the indexes, and checks the plans and the grants.
+    private func index() throws {
         for statement in ProvinceSQL.afterLoad { try sql(statement) }
         isIndexed = true
         for kind in ProvinceRequest.kinds {
@@ -73,6 +78,12 @@ final class PostgresProvince: ProvinceTarget {
         description.filtering =
             "callers by a setting; 8 of 10 columns where \(ProvinceSQL.condition); no daily limit; "
             + "each request in an audit table without an index, committed before the answer"
+        description.replication = "none: one server, which does not know whether it was replaced"
+        guard name == PostgresTarget.withStandby else { return description }
+        description.durability = "fdatasync on the primary and its standby before the answer (synchronous_commit on)"
+        description.replication =
+            "a synchronous standby over TLS, so the primary knows whether it was replaced; "
+            + "it also copies its audit row, which Kho does not"
         return description
     }
 

@@ -56,7 +56,7 @@ enum ProvinceSQL {
             WITH shown AS (SELECT key, \(shown) FROM citizens WHERE \(selection)),
             logged AS (
                 INSERT INTO audit SELECT now(), current_setting('app.caller'), current_user, 'citizens', '\(kind.name)',
-                    '\(ProvinceCatalogue.agreement)', '\(shown)', '\(Province.purpose)', $2, $3, $1,
+                    '\(ProvinceCatalogue.local.agreement)', '\(shown)', '\(Province.purpose)', $2, $3, $1,
                     array_agg(key), array_agg(citizen) FROM shown)
             SELECT * FROM shown
             """

@@ -53,6 +53,17 @@ import Testing
         #expect(svg.components(separatedBy: "<circle").count - 1 == 3)
     }
 
+    /// At 100 requests a second, no second has a p99.
+    @Test func aStallShowsWithoutAP99() throws {
+        var samples = Samples()
+        var run = samples.run(seconds: 8, perSecond: 100, middle: 1e6)
+        run.series = (0..<8).map { SeriesPoint(second: $0, operations: 100, errors: 0, p50: 1_000_000, max: $0 == 3 ? 350_000_000 : 2_000_000) }
+        let html = RunReport.html(of: run)
+        let picture = try #require(html.components(separatedBy: "<svg viewBox").first { $0.contains("latency over time") }?.components(separatedBy: "</svg>").first)
+        #expect(picture.contains("350\u{A0}ms") && picture.contains("class=\"line tail"))
+        #expect(html.contains("</svg>longest</li>") && !html.contains("</svg>p99</li>"))
+    }
+
     @Test func withoutPointsThereIsNoPicture() {
         let empty = Latencies(samples: 0, mean: 0, p50: nil, p90: nil, p95: nil, p99: nil, p999: nil, p9999: nil, max: 0, curve: [])
         #expect(PercentilePlot(title: "t", curves: [.init(series: Series(name: "get", position: 0), latencies: empty)]).drawing == nil)

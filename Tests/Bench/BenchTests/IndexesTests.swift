@@ -49,7 +49,7 @@ import Testing
 
     @Test @Conductor func aRealClusterBuildsItsIndexesAndAnswersEachQuestion() async throws {
         let kho = try IndexesTarget(programs: Places.programs)
-        let session = TargetSession(kho.target, records: 1_000, valueBytes: IndexesTrial.valueBytes, isRegister: true)
+        let session = TargetSession(kho.target, records: 1_000, valueBytes: IndexesTrial.valueBytes, content: .register)
         defer { session.stop() }
         try await session.start()
         let request = TargetSession.Request.brief

@@ -1,6 +1,7 @@
 import BenchLoad
 import BenchMeasure
 import Core
+import Harness
 import Records
 import Testing
 
@@ -21,7 +22,7 @@ import Testing
         let empty = requests.filter { $0.expected(among: 1_000).isEmpty }
         #expect((170...230).contains(empty.count))
         #expect(
-            Set(empty.map { "\($0.text(.caller)) \($0.text(.literal))" }) == ["c07 024000106001", "c08 024000106000"])
+            Set(empty.map { "\($0.text(.caller)) \($0.text(.literal))" }) == ["c07 999000106001", "c08 999000106000"])
         #expect(Set(requests.map { $0.text(.caseNumber) }).count == 2_000)
     }
 
@@ -52,13 +53,57 @@ import Testing
 
     @Test func itsAimsComeFirstAndItsRunsShareOneLoadOfData() {
         var plan = ComparisonPlan.table
-        #expect(plan.goals.prefix(7).map(\.atLeast) == [0, 0, 0, 3, 4, 0, 1])
+        #expect(plan.goals.prefix(12).map(\.atLeast) == [0.7, 3, 7, 0, 1.5, 0, 0, 0, 3, 4, 0, 1])
         plan.keepAims(of: "province")
-        #expect(plan.goals.count == 7)
+        #expect(plan.goals.count == 12)
         plan.addEarlierBuild()
-        #expect(plan.targets == ["kho", "kho-before", "postgres"])
-        #expect(plan.linesOfProvince.count == 15)
+        #expect(plan.targets == ["kho", "kho-before", "postgres", "postgres-standby"])
+        #expect(plan.linesOfProvince.count == 22)
         #expect(plan.linesInTurns == [])
+    }
+
+    @Test func theDefaultReadModeHasAimsAgainstEachPeer() {
+        var plan = ComparisonPlan.table
+        plan.keepAims(of: "lgsp-lookup-read-index,put-read-index")
+        #expect(plan.goals.filter { !$0.peers.isEmpty }.map(\.atLeast) == [0.3, 0.8, 0.8, 0, 0.72])
+    }
+
+    /// The second `dropped` line is in the next file, and the last line is incomplete.
+    @Test func theKeysOfADroppedFrameAreNotCounted() throws {
+        let folder = try TemporaryFolder(prefix: "kho-bench-keys")
+        defer { folder.remove() }
+        func line(_ event: String, _ id: Int, keys: Int) -> String {
+            let list = Array(repeating: #""000000000001""#, count: keys).joined(separator: ",")
+            return #"{"event":"\#(event)","id":"000000000000000\#(id)"\#(keys > 0 ? #","keys":[\#(list)]"# : "")}"#
+                + "\n"
+        }
+        let first = line("read", 1, keys: 1) + line("read", 2, keys: 2) + line("dropped", 2, keys: 0)
+        try Files.write(first + line("read", 3, keys: 4), to: folder.path + "/a-1.jsonl")
+        let (second, last) = (line("dropped", 3, keys: 0) + line("read", 4, keys: 8), line("read", 5, keys: 16))
+        try Files.write(second + last.dropLast(9), to: folder.path + "/a-2.jsonl")
+        var keys = DisclosedKeys()
+        #expect(try keys.count(in: [folder.path]) == 9)
+        try Files.write(second + last, to: folder.path + "/a-2.jsonl")
+        #expect(try keys.count(in: [folder.path]) == 25)
+    }
+
+    @Test func droppedFramesAreReadFromTheMetricsAndWarnedOf() throws {
+        func reading(dropped: Int) throws -> NodeReading {
+            let page = """
+                kho_info{cluster="c",name="q1",role="query",version="1"} 1
+                kho_dropped_frames_total \(dropped)
+                process_cpu_seconds_total 1
+                process_resident_memory_bytes 1
+                """
+            return try NodeMetrics([], cluster: "c").reading(of: page, at: "q1")
+        }
+        let (before, after) = ([try reading(dropped: 3)], [try reading(dropped: 10)])
+        var usage = try #require(ProcessUsage(from: before, to: after))
+        usage.countDroppedFrames(from: after, to: before)
+        #expect(usage.droppedFrames == nil)
+        usage.countDroppedFrames(from: before, to: after)
+        #expect(usage.droppedFrames == 7)
+        #expect([nil, 0.99, 1].map { Warnings.ofDroppedFrames(perThousand: $0).count } == [0, 0, 1])
     }
 
     @Test func aPlanThatFiltersOrSortsIsNotIndexed() {

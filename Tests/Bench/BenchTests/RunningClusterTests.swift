@@ -54,10 +54,14 @@ import Testing
 
         /// Runs the script of `prepare` as the administrator.
         func administer(_ folder: String) throws -> CommandResult {
+            try shell([folder + "/administrator.sh", cluster.certificates])
+        }
+
+        /// Runs a shell as the administrator.
+        func shell(_ arguments: [String]) throws -> CommandResult {
             var environment = cluster.environment(as: "admin")
             environment["PATH"] = Places.programs + ":/usr/bin:/bin"
-            return try ChildProcess.run(
-                "/bin/sh", [folder + "/administrator.sh", cluster.certificates], environment: environment)
+            return try ChildProcess.run("/bin/sh", arguments, environment: environment)
         }
 
         /// Writes the file of a dataset of the example's owner, and returns its path.
@@ -138,6 +142,50 @@ import Testing
         #expect(try site.bench("load", succeeds: false).contains("does not accept bench/owner"))
         let again = try site.administer(site.folder)
         #expect(again.status == 1 && again.errors.contains("bench-field is not in force"), "\(again)")
+    }
+
+    @Test func aTesterRunsAProvinceWithItsTokens() throws {
+        let site = try Site()
+        defer {
+            site.cluster.killAll()
+            site.scratch.remove()
+        }
+        let untouched = try site.state()
+        try site.program(["prepare", "--out", site.folder])
+        try #require(try site.administer(site.folder).status == 0)
+        #expect(try site.bench("load", "--workload", "province", succeeds: false).contains("--province --out"))
+        for _ in 0..<2 { try site.program(["prepare", "--province", "--out", site.folder]) }
+
+        // The real bus happens to have the code of the tester's issuer.
+        let real = site.scratch.path + "/real.yaml"
+        let objects = try Files.text(site.folder + "/province.yaml").split(separator: "\n")[1...2]
+        try Files.write(
+            objects.joined(separator: "\n").replacing("\"code\":\"gateway", with: "\"code\":\"bus")
+                .replacing("/gateway", with: "/bus"), to: real)
+        try site.cluster.command(["apply", "-f", real])
+        #expect(try site.administer(site.folder).errors.contains("bench-tokens is not one of kho-bench"))
+        try site.cluster.command(["apply", "-f", site.folder + "/province.yaml"])
+        try site.cluster.command(["principal", "delete", "bench-readers/bus", "--yes"])
+        for _ in 0..<2 { try #require(try site.administer(site.folder).status == 0) }
+
+        try site.bench("load", "--workload", "province", "--records", "1000")
+        let out = site.scratch.path + "/result"
+        let said = try site.bench(
+            "run", "--workload", "province", "--shape", "2x32", "--seconds", "4", "--warm-up", "0", "--out", out,
+            "--metrics", "127.0.0.1:\(site.metricsPort)")
+        for check in ["the log has a key for every answer", "each commune gets exactly its rows and fields"] {
+            #expect(said.contains("held: \(check)"), "\(said)")
+        }
+        let result = try JSONDecoder().decode(RunResult.self, from: Data(Files.bytes(out + "/summary.json")))
+        #expect(result.target.consistency == "linearizable, ReadIndex")
+        #expect(result.usage?.processes?.first?.threads.count == 5)
+        #expect(try Files.text(out + "/report.html").contains("a query node of 8 processors should serve"))
+
+        let removal = try site.bench("clean").split(separator: "\n").filter { $0.hasPrefix("  ") }
+        let script = removal.map { $0.contains(" delete ") && !$0.contains("--yes") ? $0 + " --yes" : $0 }
+        let removed = try site.shell(["-ec", script.joined(separator: "\n")])
+        #expect(removed.status == 0, "\(removed.errors)")
+        #expect(try site.state() == untouched)
     }
 
     private func prepare(_ site: Site) throws {
@@ -328,6 +376,7 @@ import Testing
 
     @Test(arguments: [
         ("put", "", 16), ("mixed-95-5", "--shape open-1000", 16), ("put", "--shape 32x1", 32), ("lgsp-lookup", "", 64),
+        ("put", "--shape open-1000 --connections 1", 1),
     ]) func aGeneratorLeavesSessionsForOthers(workload: String, shape: String, connections: Int) throws {
         let words = "--endpoints 127.0.0.1:1 --start-at \(WallClock.now() / 1_000 + 600) \(shape)"
         let command = try RunCommand.parse(words.split(separator: " ").map(String.init))
@@ -342,7 +391,7 @@ import Testing
     }
 
     @Test(arguments: [
-        ("failover", "1x1", "disturbs nodes"), ("province", "1x1", "a gateway"),
+        ("failover", "1x1", "disturbs nodes"), ("province-read-index", "1x1", "read mode"),
         ("lgsp-lookup-read-index", "1x1", "read mode"), ("put", "65x1", "64 sessions"),
     ]) func whatAConsumerCannotDoIsRefusedBeforeConnecting(workload: String, shape: String, cause: String) async throws
     {
@@ -356,7 +405,7 @@ import Testing
 
     @Test(arguments: [
         "--metrics q1:7403", "--certificates bench", "--endpoints q1 --target etcd", "--endpoints q1 --profile",
-        "--endpoints q1 --query-nodes 2",
+        "--endpoints q1 --query-nodes 2", "--shape 4x4 --connections 1", "--shape open-9 --connections 0",
     ]) func optionsOfBothKindsOfTargetDoNotMix(words: String) {
         #expect(throws: (any Error).self) { try RunCommand.parse(words.split(separator: " ").map(String.init)) }
     }

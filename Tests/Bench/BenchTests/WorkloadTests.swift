@@ -33,7 +33,7 @@ import Testing
         for line in ComparisonPlan.table.lines {
             #expect(FileManager.default.fileExists(atPath: Self.folder.appendingPathComponent(line.workload + ".toml").path), "\(line.workload)")
         }
-        #expect(ComparisonPlan.table.targets == ["kho", "postgres", "redis-tls", "redis-tls-io", "redis", "null", "lmdb", "postgres-batch", "etcd", "redis-repl", "redis-repl-io"])
+        #expect(ComparisonPlan.table.targets == ["kho", "postgres", "postgres-standby", "redis-tls", "redis-tls-io", "redis-repl", "redis-repl-io", "redis", "null", "lmdb", "postgres-batch", "etcd"])
     }
 
     @Test func loggedReadsAreMeasuredAloneWithBothSidesOfTheirRatios() {
