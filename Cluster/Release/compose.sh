@@ -77,6 +77,8 @@ try_compose() {
         [ $key = q2 ] || expect administer member remove $key --yes </dev/null
         follow 'Start the cluster'
     done
+    until_done eval "docker compose logs q2-keeper | grep 'were put back'"
+    until_done administer disclosure record-loss --reason 'The volume was lost' --yes
 
     say "a restoration that is refused leaves the cluster as it is, and one to an earlier moment keeps an erasure"
     docker compose run --rm restore </dev/null >"$work/last" 2>&1 || true
