@@ -36,7 +36,10 @@ struct Speculator {
             (stream, caller, dataset) = (request.stream, request.caller, scan.message.preamble.dataset)
         default: return
         }
-        guard !request.wantsBarrier, connection.identity.isConfirmed, !connection.isFull,
+        // The plan of the caller's last request spares plain reads a snapshot.
+        guard let principal = connection.identity.boundPrincipal(of: caller),
+            loop.plans.keptPlan(principal: principal, dataset: dataset)?.personal != nil,
+            !request.wantsBarrier, connection.identity.isConfirmed, !connection.isFull,
             loop.replica.stalenessMilliseconds ?? .max < Self.freshMilliseconds
         else { return }
         var gate = GatedRead(gate: loop.gate, outbox: connection.outbox, stream: stream)
