@@ -86,7 +86,7 @@ try_compose() {
     make_mistake
     expect docker compose stop
     docker compose run --rm restore --at 2020-01-01 </dev/null >"$work/last" 2>&1 || true
-    said 'the nodes have their data as before'
+    said 'error KHO-'
     follow 'Start the cluster'
     until_done owner get people mistake
     follow 'Restore from the store' "s/--rm restore/& --at $moment/"

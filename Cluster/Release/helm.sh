@@ -102,8 +102,12 @@ TEXT
     follow 'Replace a lost volume'
     until_done administer cluster verify
 
-    say "a restoration to an earlier moment, on the same volumes, keeps a later erasure"
+    say "a restoration can be given up, and one to an earlier moment, on the same volumes, keeps a later erasure"
     make_mistake
+    follow 'Restore from the store' "s/ --wait --wait-for-jobs.*/ --set 'restore.options={--dry-run}'/"
+    patience=400 until_done eval "kubectl logs storage-0 -c restore --previous | grep 'nothing was restored'"
+    follow 'Restore from the store' 's/ --set restore.enabled=true//'
+    until_done owner get people mistake
     follow 'Restore from the store' "s/enabled=true/& --set 'restore.options={--at,$moment}'/"
     expect_no_mistake
 

@@ -153,7 +153,8 @@ services:
     command: []
     environment: {<<: [*node, *members, *store], NAME: n1, HOST: n1}
     volumes: ["n1:/var/lib/kho", "n1-archive:/var/backups/kho", "./secrets/n1:/etc/kho/keys:ro", "n1-copy:/var/lib/kho-copy",
-      "n2:/mnt/n2", "n3:/mnt/n3", "q1:/mnt/q1", "q2:/mnt/q2"]
+      "n2:/mnt/n2", "n3:/mnt/n3", "q1:/mnt/q1", "q2:/mnt/q2",
+      "n2-archive:/var/backups/n2:ro", "n3-archive:/var/backups/n3:ro"]
 
 volumes:
   n1:

@@ -1,6 +1,7 @@
 {{- if and .Values.restore.enabled .Release.IsUpgrade }}
 {{- fail "an upgrade restores nothing: set restore.enabled to false, or run helm uninstall first" }}
 {{- end }}
+{{- $restoration := now | date "20060102T150405" }}
 {{- range $role, $count := dict "storage" 3 "query" .Values.queryNodes }}
 ---
 apiVersion: apps/v1
@@ -45,7 +46,7 @@ spec:
         command: [kho-restore]
         args: {{ toJson $.Values.restore.options }}
         env:
-        - {name: RESTORATION, value: {{ now | unixEpoch | quote }}}
+        - {name: RESTORATION, value: {{ quote $restoration }}}
         {{- include "kho.members" $ | nindent 8 }}
         {{- include "kho.node" $ | nindent 8 }}
         {{- include "kho.store" $ | nindent 8 }}
