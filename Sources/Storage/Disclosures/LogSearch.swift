@@ -16,7 +16,7 @@ package final class LogSearch: LogWalk {
     private var foundBytes = 0
     private var dropped: DroppedLines = DroppedLines()
     /// A line that was found, and the files that may withdraw it.
-    private var candidate: (row: Document, id: UInt64, bytes: Int, files: [LogFile])?
+    private var candidate: (row: Document, id: UInt64, time: Int64, bytes: Int, files: [LogFile])?
 
     private struct OpenLines {
         let file: LogFile
@@ -135,13 +135,13 @@ package final class LogSearch: LogWalk {
         guard let line = DisclosureLine(parsing: [UInt8](bytes)) else { return false }
         guard !copied.logs.contains(file.log) || line.node == copied.node else { return true }
         if line.event != .searched || line.time < began, let row = matcher.row(of: line) {
-            candidate = (row, line.id, bytes.count, [file] + waiting.prefix(1).filter { $0.log == file.log })
+            candidate = (row, line.id, line.time, bytes.count, [file] + waiting.prefix(1).filter { $0.log == file.log })
         }
         return true
     }
 
     private func settleCandidate() {
-        guard let (row, id, bytes, _) = candidate.take(), !dropped.ids.contains(id) else { return }
+        guard let (row, id, time, bytes, _) = candidate.take(), !dropped.contains(id, at: time) else { return }
         found.rows.append(row)
         foundBytes += bytes
     }

@@ -25,12 +25,12 @@ final class WrittenLog {
 
     static func sumsHash(_ mark: DisclosureMark) -> [UInt8] { Array("\(mark.usage)\(mark.agreements)".utf8) }
 
-    /// Appends a stretch. File `n` is of `5 * n` days after `day`.
+    /// Appends a stretch. File `n` is of `5 * n` days after `day`, and so are its lines without a time.
     func add(_ lines: [DisclosureLine], to file: UInt32 = 1, isMarked: Bool = true) throws {
         let day = LocalDay(rawValue: Self.day.rawValue + 5 * Int32(file))
         var (sums, bytes) = (MarkSums(), contents[file] ?? [])
         for var line in lines {
-            line.time = day.start
+            if line.time == 0 { line.time = day.start }
             line.write(into: &bytes)
             sums.add(line)
         }
@@ -198,9 +198,12 @@ final class WrittenLog {
         func line(_ id: UInt64, isDropped: Bool = false) -> DisclosureLine {
             var line = isDropped ? DisclosureLine(.dropped, principal: "consumer/thue/app") : WrittenLog.read(["k"])
             line.id = id
+            line.time = WrittenLog.day.start
             return line
         }
-        let others = [DisclosureLine](repeating: WrittenLog.read(["other"]), count: 3_000)
+        var other = line(9)
+        other.keys = TextList(["other"])
+        let others = [DisclosureLine](repeating: other, count: 3_000)
         try log.add([line(1), line(2), line(1), line(3)] + others + [line(1, isDropped: true)])
         try log.add(others + [line(3, isDropped: true), line(4), line(5), line(5, isDropped: true)], to: 2)
         let found = try log.search { $0.key = "k" }
@@ -208,6 +211,10 @@ final class WrittenLog {
         #expect(found.gaps.isEmpty)
         #expect(try log.search { _ in }.rows.count == 6_002)
         #expect(try log.search { $0.id = 3 }.rows.isEmpty)
+        // A line that is appended later hides nothing, whatever time it states.
+        other.time += 60_000
+        try log.add([other, line(4, isDropped: true)], to: 2, isMarked: false)
+        #expect(try log.search { $0.id = 4 }.rows.count == 1)
     }
 
     @Test func idAgreementAndPeriodNarrowASearch() throws {

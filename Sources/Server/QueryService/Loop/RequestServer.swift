@@ -120,6 +120,7 @@ final class RequestServer {
                 let rest = Request(
                     stream: 0, caller: .none, body: .gets(GetBatch(touched)), stopwatch: item.request.stopwatch)
                 rest.ground = item.request.ground
+                rest.speculation = item.request.speculation.take()
                 postponed.append(WorkItem(connection: connection, request: rest))
             }
         }
