@@ -299,8 +299,8 @@ let tools: [Target] = [
     module(
         "Cluster/Scenarios",
         uses: [
-            "Console", "AdminClient", "AdminWire", "KhoClient", "Records", "Configuration", "JSON", "Core", "BenchLoad",
-            "Faults", "Harness",
+            "Console", "AdminClient", "AdminWire", "KhoClient", "Records", "Configuration", "Cryptography", "JSON",
+            "Core", "BenchLoad", "Faults", "Harness",
         ], exclude: ["Files"], settings: unoptimizedInTests),
     module("Cluster/Faults", uses: ["Core", "Harness"], exclude: ["Preload"], settings: unoptimizedInTests),
     module("Cluster/Checks", uses: ["Core"]),

@@ -16,8 +16,8 @@ package struct ProvinceCatalogue: Sendable {
     package static let local: ProvinceCatalogue = ProvinceCatalogue(
         dataset: "citizens", agreement: "tt-2026-001", issuer: "lgsp", owner: "owner", communes: "communes",
         gateway: ("province", "lgsp"))
-    /// The issuer allows a day more, for a generator whose clock is ahead.
-    private static let tokenSeconds: Int64 = 7 * 86_400
+    /// The longest life that the issuer allows. A token has an hour less, since the signer's clock may be ahead.
+    private static let tokenSeconds: Int64 = 30 * 86_400
 
     /// Creates a catalogue with these codes.
     package init(
@@ -34,7 +34,7 @@ package struct ProvinceCatalogue: Sendable {
 
     /// A token for each of `Register.communes`.
     package func tokens(signedBy key: KeyPair) throws -> [[UInt8]] {
-        let (signer, end) = (try PrivateKey(key), WallClock.now() / 1_000 + Self.tokenSeconds)
+        let (signer, end) = (try PrivateKey(key), WallClock.now() / 1_000 + Self.tokenSeconds - 3_600)
         return Register.communes.map { commune in
             let claims = #"{"iss":"\#(issuer)","aud":"kho","sub":"\#(commune)","exp":\#(end)}"#
             return Array(SignedToken.make(claims: claims, key: signer).utf8)
@@ -48,7 +48,7 @@ package struct ProvinceCatalogue: Sendable {
         let tokens: Document = [
             "code": .string(issuer), "issuer": .string(issuer), "consumer": "sub", "require": ["aud": "kho"],
             "gateways": [.string("\(gateway.agency)/\(gateway.system)")],
-            "maxLifetime": .int(Self.tokenSeconds + 86_400), "keys": [signer],
+            "maxLifetime": .int(Self.tokenSeconds), "keys": [signer],
         ]
         let rights: Document = [
             "code": .string(agreement), "dataset": .string(dataset), "consumerAgency": .string(communes),

@@ -34,9 +34,10 @@ import KhoClient
     ) async throws {
         (self.site, self.citizens, self.writer, self.observations) = (site, citizens, writer, observations)
         random = SeededRandom(seed: seed)
-        let texts: [String] = try site.catalogue.tokens().map { String(decoding: $0, as: UTF8.self) }
+        let texts: [String] = try ProvinceCatalogue.local.tokens(signedBy: site.signingKey)
+            .map { String(decoding: $0, as: UTF8.self) }
         tokens = Dictionary(uniqueKeysWithValues: zip(Citizens.communes, texts))
-        let (agency, system) = ProvinceCatalogue.gateway
+        let (agency, system) = ProvinceCatalogue.local.gateway
         httpPort = try site.stage.startHTTP(agency: agency, system: system)
         let owner: KhoClient = try site.client(as: Caller.owner.system, deadline: .seconds(YearSite.patienceSeconds))
         defer { owner.close() }
@@ -132,7 +133,7 @@ import KhoClient
         let running: [String] = site.stage.queryNames.filter(site.stage.cluster.isRunning)
         guard !running.isEmpty else { return nil }
         let (node, identity) = (
-            random.pick(running), caller.hasToken ? ProvinceCatalogue.gateway.system : caller.system
+            random.pick(running), caller.hasToken ? ProvinceCatalogue.local.gateway.system : caller.system
         )
         let client: KhoClient =
             try clients[[identity, node]] ?? site.stage.client(of: node, deadline: .seconds(2), as: identity)

@@ -1,5 +1,6 @@
 import BenchLoad
 import Core
+import Cryptography
 import JSON
 import Records
 
@@ -12,7 +13,7 @@ struct Citizens {
         var order: String = ""
     }
 
-    static let code: String = ProvinceCatalogue.dataset
+    static let code: String = ProvinceCatalogue.local.dataset
     static let communes: [String] = BenchLoad.Register.communes
     /// The index of the commune whose citizens are copied, by itself and by the tax office.
     static let copiedCommune: Int = 7
@@ -63,8 +64,13 @@ struct Citizens {
     // MARK: Rights
 
     /// Two files for `kho apply`: the workload's objects, then changes, stewards and a daily limit.
-    static func files(of catalogue: ProvinceCatalogue) -> [String] {
-        let objects: [String] = ([("agency", ["code": "owner"])] + catalogue.objects).map { kind, object in
+    static func files(trusting key: KeyPair) -> [String] {
+        let catalogue = ProvinceCatalogue.local
+        let agencies: [(kind: String, object: Document)] = [
+            catalogue.owner, catalogue.gateway.agency, catalogue.communes,
+        ]
+        .map { ("agency", ["code": .string($0)]) }
+        let objects: [String] = (agencies + catalogue.objects(trusting: key)).map { kind, object in
             "- " + JSONWriter.compact(.object([.init("kind", .string(kind))] + (object.members ?? []))) + "\n"
         }
         let additions: String = """
@@ -75,7 +81,7 @@ struct Citizens {
             - {kind: principal, agency: tax, code: tax, steward: true}
             - {kind: principal, agency: bank, code: bank}
             - {kind: dataset, code: \(code), changes: true, listed: true, about: {description: Dân cư}}
-            - {kind: agreement, code: \(ProvinceCatalogue.agreement), actions: [get, scan, watch]}
+            - {kind: agreement, code: \(ProvinceCatalogue.local.agreement), actions: [get, scan, watch]}
             - {kind: agreement, code: bank, dataset: \(code), consumer: bank/bank, actions: [get], fields: [name],
                purpose: Xác minh khách hàng, recordsADay: \(dailyLimit)}
             """
@@ -85,7 +91,7 @@ struct Citizens {
     /// What these files grant, by agency.
     static let grants: [String: Grant] = [
         "owner": Grant("owner", fields: Province.fields), "bank": Grant("bank", fields: ["name"]),
-        "communes": Grant(ProvinceCatalogue.agreement, fields: Province.shownFields) { $0 == $1 },
+        "communes": Grant(ProvinceCatalogue.local.agreement, fields: Province.shownFields) { $0 == $1 },
     ]
 
     // MARK: Requests

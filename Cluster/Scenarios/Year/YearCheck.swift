@@ -107,7 +107,7 @@ package struct YearCheck {
     }
 
     private func hasLine(_ row: Reading.Row, of reading: Reading) -> Bool {
-        let (caller, gateway) = (reading.caller, ProvinceCatalogue.gateway)
+        let (caller, gateway) = (reading.caller, ProvinceCatalogue.local.gateway)
         let facts: [String: String] = [
             "event": "read", "dataset": Citizens.code, "principal": "consumer/\(caller.agency)/\(caller.system)",
             "gateway": caller.hasToken ? "gateway/\(gateway.agency)/\(gateway.system)" : "",

@@ -1,6 +1,7 @@
 import AdminWire
 import BenchLoad
 import Core
+import Cryptography
 import Harness
 import JSON
 import KhoClient
@@ -26,7 +27,8 @@ import Records
     let firstLevel: Int64
     let stage: Stage
     let trouble: Trouble
-    let catalogue: ProvinceCatalogue = .init()
+    /// Signs the communes' tokens.
+    let signingKey: KeyPair = KeyPair()
     private let build: String
 
     /// All nodes share this folder, which stands for the far store.
@@ -95,7 +97,7 @@ import Records
         for caller in [Caller.owner, .tax, .bank, Caller(agency: "owner", system: "office")] {
             try stage.cluster.makeConsumer(agency: caller.agency, system: caller.system, name: caller.system)
         }
-        for text in Citizens.files(of: catalogue) { try await kho("apply -f", file("catalogue.yaml", text)) }
+        for text in Citizens.files(trusting: signingKey) { try await kho("apply -f", file("catalogue.yaml", text)) }
     }
 
     // MARK: Commands

@@ -20,7 +20,9 @@ struct DroppedLines {
     private var open: FileLines?
 
     /// Whether a line of this id and time is withdrawn.
-    func contains(_ id: UInt64, at time: Int64) -> Bool { ids[id].map { $0 - time < Self.delayMillisecondsMax } ?? false }
+    func contains(_ id: UInt64, at time: Int64) -> Bool {
+        ids[id].map { $0 - time < Self.delayMillisecondsMax } ?? false
+    }
 
     /// Reads some lines of the first of these files that is not read through. Returns false if there is none.
     mutating func readSome(of files: [LogFile], in folder: LogFolder) -> Bool {
