@@ -106,6 +106,9 @@ make_mistake() {
     expect owner delete people gone --erase --yes
 }
 
+# After one restoration, the archive has two clusters.
+cluster_id() { administer cluster status -o json </dev/null | jq -er '[.. | .clusterID? // empty][0]'; }
+
 expect_no_mistake() {
     expect_all_writes
     ! grep -E 'mistake|gone' "$work/last" || failed "the mistake or the erased record is there"

@@ -95,11 +95,12 @@ try_compose() {
     say "a restoration of all volumes from the store keeps a later erasure"
     until_done owner delete people erased --erase --yes
     store_logs
+    key=$(cluster_id)
     expect docker compose down --volumes
     ! docker compose up -d >"$work/last" 2>&1 || failed "an empty cluster was formed in the place of the lost one"
     expect docker compose logs form
     said 'all nodes are empty, but far:kho-archive has an archive'
-    follow 'Restore from the store'
+    follow 'Restore from the store' "s/--rm restore/& --cluster-id $key/"
     until_done administer disclosure verify
     expect_all_lines
     expect_all_writes

@@ -114,12 +114,13 @@ TEXT
     say "after the namespace and its volumes are deleted, a restoration from the store keeps a later erasure"
     until_done owner delete people erased --erase --yes
     store_logs
+    before=$(cluster_id)
     expect kubectl delete namespace kho
     expect kubectl delete pv --all
     rm -rf "$work"/volume-*
     make_namespace
     follow Install /^helm/,\$d
-    follow 'Restore from the store'
+    follow 'Restore from the store' "s/enabled=true/& --set 'restore.options={--cluster-id,$before}'/"
     until_done administer disclosure verify
     expect_all_lines
     expect_all_writes
