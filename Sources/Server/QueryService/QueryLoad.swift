@@ -39,6 +39,8 @@ package struct TurnMetrics: Equatable, Sendable {
     package var behindBarrier = 0
     /// Reads that were made while their barrier was in flight.
     package var speculated: Int = 0
+    /// Those of them that have failed, or that the barrier has not confirmed.
+    package var dropped: Int = 0
     /// Large writes that did not begin as they came, so that small requests need not wait.
     package var largeWritesHeld = 0
     /// Turns after which the loop went on looking at its sockets before it slept.

@@ -213,6 +213,16 @@ import Wire
         await world.stop()
     }
 
+    @Test func notSoonAfterADrop() async throws {
+        let scene = try await Scene(.get)
+        let stream = try await scene.askUnheard(after: try scene.put(0)).0
+        scene.world.partners.delay(.nothing)
+        _ = try await scene.answer(to: stream)
+        #expect(try await !scene.askUnheard().1)
+        scene.world.partners.delay(.nothing)
+        await scene.world.stop()
+    }
+
     @Test func notBelowLevelSeven() async throws {
         let scene = try await Scene(.get, level: .six)
         #expect(try await !scene.askUnheard().1)

@@ -52,6 +52,7 @@ final class BarrierWaits: @unchecked Sendable {
     private func judged(_ items: [WorkItem], through index: LogIndex) -> [WorkItem] {
         if let request = items.first?.request, request.speculation?.confirm(through: index, of: loop.replica) == false {
             request.speculation = nil
+            loop.turnMetrics.dropped += 1
         }
         return items
     }

@@ -14,18 +14,22 @@ import Wire
 struct Speculator {
     /// The state must have been known as current so recently. Without a quorum, every frame would be dropped.
     private static let freshMilliseconds: UInt64 = 1_000
-    /// The requests that are passed over after an attempt has failed, since an answer that is too large stays so.
-    private static let pauseRequests: Int = 100
+    /// The lone requests that pay for one dropped frame. So fewer than 1 of 1,000 are dropped, also on a starved node,
+    /// or where every answer is too large.
+    private static let requestsPerDrop: Int = 1_250
 
     private let loop: LoopContext
     private let buffer: LookupBuffer = LookupBuffer()
-    private var pause: Int = 0
+    /// The lone requests so far, but never much more than the dropped frames have cost.
+    private var credit: Int = 0
 
     init(_ loop: LoopContext) { self.loop = loop }
 
     /// Sets the request's `speculation`, if the gate allows one.
     mutating func attempt(_ item: WorkItem, at now: MonotonicTime) {
-        guard pause == 0 else { return pause -= 1 }
+        let cost = loop.turnMetrics.dropped * Self.requestsPerDrop
+        credit = min(credit + 1, cost + 2 * Self.requestsPerDrop)
+        guard credit > cost else { return }
         let (request, connection) = (item.request, item.connection)
         let (stream, caller, dataset): (UInt32, Caller, DatasetID)
         switch request.body {
@@ -52,7 +56,7 @@ struct Speculator {
         }
     }
 
-    private mutating func read(
+    private func read(
         _ item: WorkItem, through gate: GatedRead, _ plan: AccessPlan, _ view: borrowing ReadView
     )
         throws(StoreError)
@@ -85,7 +89,7 @@ struct Speculator {
         }
         guard hasTried else { return }
         loop.turnMetrics.speculated += 1
-        if item.request.speculation == nil { pause = Self.pauseRequests }
+        if item.request.speculation == nil { loop.turnMetrics.dropped += 1 }
     }
 
     private static func allows(_ action: Actions, _ fields: FieldMask?, _ plan: AccessPlan) -> Bool {
