@@ -72,10 +72,7 @@ try_compose() {
     say "a storage node and a query node lose their volumes"
     store_logs
     for key in n3 q2; do
-        expect docker compose rm --stop --force $key $key-sender $key-keeper
-        expect docker volume rm kho_$key
-        [ $key = q2 ] || expect administer member remove $key --yes </dev/null
-        follow 'Start the cluster'
+        follow 'Replace a lost volume' "/member remove/{/$key/!d}; s/n3/$key/g"
     done
     until_done eval "docker compose logs q2-keeper | grep 'were put back'"
     until_done administer disclosure record-loss --reason 'The volume was lost' --yes
@@ -91,6 +88,17 @@ try_compose() {
     until_done owner get people mistake
     follow 'Restore from the store' "s/--rm restore/& --at $moment/"
     expect_no_mistake
+
+    say "the old data expires, and lost secrets are not made anew"
+    expect docker compose exec -T q1 sh -c 'mkdir data.20200101T000000Z'
+    expect docker compose restart q1-keeper
+    until_done eval "docker compose logs q1-keeper | grep 'deleted /var/lib/kho/data.2020'"
+    expect docker compose exec -T q1 ls
+    said 'data\.2'
+    mv secrets saved && mkdir secrets
+    docker compose run --rm secrets </dev/null >"$work/last" 2>&1 || true
+    said 'n1 has data'
+    rm -r secrets && mv saved secrets
 
     say "a restoration of all volumes from the store keeps a later erasure"
     until_done owner delete people erased --erase --yes

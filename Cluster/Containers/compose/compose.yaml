@@ -125,7 +125,7 @@ services:
     command: [kho-setup, secrets]
     environment: {<<: *members, CLUSTER: "${CLUSTER:?set it in .env}", CLIENT_HOSTS: "${CLIENT_HOST:-localhost}"}
     working_dir: /etc/kho/keys
-    volumes: ["./secrets:/etc/kho/keys"]
+    volumes: ["./secrets:/etc/kho/keys", "n1:/var/lib/kho:ro"]
   form:
     <<: *container
     restart: "no"

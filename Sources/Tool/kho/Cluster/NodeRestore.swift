@@ -97,14 +97,15 @@ extension NodeCommand {
             }
         }
 
-        /// Lists the archives in reach, and offers one that ends later.
+        /// Lists the archives in reach, and offers one that ends later unless a moment was chosen.
         func archives(
             after source: NewClusterSource, _ configuration: NodeConfiguration
         ) throws(CommandError) -> ReachedArchives {
             let found = try ReachedArchives(
                 after: source, named: later.archive, orOf: configuration, key: sealed.key,
                 ignoring: moment.ignored.ignoreErasuresOf)
-            try found.offerLaterSource(config: config, mayAsk: moment.at == nil && !options.dryRun && !options.force)
+            guard moment.at == nil else { return found }
+            try found.offerLaterSource(config: config, mayAsk: !options.dryRun && !options.force)
             return found
         }
 
