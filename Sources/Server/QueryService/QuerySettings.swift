@@ -49,6 +49,8 @@ package struct QuerySettings: Sendable {
     package var turnMilliseconds: Double = 5
     /// For so long after a short request a loop expects another, and its scans pause often (`StepPacer`).
     var sharedMilliseconds: UInt64 = 100
+    /// For so long after a barrier has succeeded, a loop may speculate. Without a quorum, every frame would be dropped.
+    var speculationMilliseconds: UInt64 = 1_000
     /// Microseconds that an event loop goes on looking at its sockets after it has answered, before it sleeps; 0 for never.
     package var busyPollMicroseconds = Limits.busyPollMicroseconds
     /// Bytes after which a batch of a scan ends.

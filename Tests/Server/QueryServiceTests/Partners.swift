@@ -21,14 +21,15 @@ final class Partners: Sendable {
 
     /// The messages to the first voter that wait on their way.
     enum Delay {
-        case nothing, readReplies, everything
+        case nothing, readReplies
+        /// Heartbeats pass, so that the voter keeps its leader however long a test takes.
+        case everything
 
         fileprivate func holds(_ bytes: [UInt8]) -> Bool {
-            guard self == .readReplies else { return self == .everything }
-            guard case let .raft(message)? = try? ReplicaMessage(decoding: bytes), case .readReply = message.body else {
-                return false
-            }
-            return true
+            guard self != .nothing, case let .raft(message)? = try? ReplicaMessage(decoding: bytes) else { return false }
+            if case .heartbeat = message.body { return false }
+            if case .readReply = message.body { return true }
+            return self == .everything
         }
     }
 

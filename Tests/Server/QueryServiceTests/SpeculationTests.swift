@@ -19,10 +19,13 @@ import Wire
         let asker: Asker
         let kind: Kind
 
-        init(_ kind: Kind, as name: String = "near", level: Level = .newest, disk: any Disk = SystemDisk.shared)
-            async throws
-        {
-            world = try await World.logged(partners: 2, level: level, disk: disk)
+        init(
+            _ kind: Kind, as name: String = "near", level: Level = .newest, disk: any Disk = SystemDisk.shared,
+            freshMilliseconds: UInt64 = 600_000
+        ) async throws {
+            world = try await World.logged(partners: 2, level: level, disk: disk) {
+                $0.speculationMilliseconds = freshMilliseconds
+            }
             try await world.index([["capital", "district"]])
             try await world.write(world.house(0, in: "219", capital: 7))
             let replica = world.replica
@@ -231,7 +234,7 @@ import Wire
     }
 
     @Test func notLongAfterTheLastBarrier() async throws {
-        let scene = try await Scene(.get)
+        let scene = try await Scene(.get, freshMilliseconds: 1_000)
         #expect(try await !scene.askUnheard(isFresh: false).1)
         scene.world.partners.delay(.nothing)
         await scene.world.stop()

@@ -12,8 +12,6 @@ import Wire
 /// It never answers. After the barrier the request goes to its handler like any other, which checks the caller and the
 /// plan again, and then releases the frame instead of reading.
 struct Speculator {
-    /// The state must have been known as current so recently. Without a quorum, every frame would be dropped.
-    private static let freshMilliseconds: UInt64 = 1_000
     /// The lone requests that pay for one dropped frame. So fewer than 1 of 1,000 are dropped, also on a starved node,
     /// or where every answer is too large.
     private static let requestsPerDrop: Int = 1_250
@@ -44,7 +42,7 @@ struct Speculator {
         guard let principal = connection.identity.boundPrincipal(of: caller),
             loop.plans.keptPlan(principal: principal, dataset: dataset)?.personal != nil,
             !request.wantsBarrier, connection.identity.isConfirmed, !connection.isFull,
-            loop.replica.stalenessMilliseconds ?? .max < Self.freshMilliseconds
+            loop.replica.stalenessMilliseconds ?? .max < loop.settings.speculationMilliseconds
         else { return }
         var gate = GatedRead(gate: loop.gate, outbox: connection.outbox, stream: stream)
         gate.handle = caller.principal == nil ? caller.handle : nil
