@@ -138,6 +138,6 @@ TEXT
     follow Upgrade
     expect kubectl get pvc data-query-2
     follow 'Remove a query node' "\$s/\$/ || [ \$? = 2 ]/"
-    said 'consumer/so/app'
+    said 'read +so/app +people'
     cd "$checkout" || exit
 }
