@@ -9,7 +9,7 @@ import Testing
     private static let line: String = """
         {"event":"read","id":"a1","principal":"consumer/communes/c07","gateway":"gateway/province/lgsp",\
         "dataset":"citizens","right":["tt"],"case":"H05","endUser":"can-bo","fields":["name"],\
-        "keys":["000000000007"],"persons":["024000007000"],"time":"2026-06"}
+        "keys":["000000000007"],"persons":["999000007000"],"time":"2026-06"}
         """
     private let failover: Failover = .init(lost: 50..<1_000, period: 100...200)
 
@@ -81,7 +81,7 @@ import Testing
         #expect(!holds(reading(at: 1_000, [7: "Ba"])) { $0.position = (45, false) })
     }
 
-    @Test(arguments: ["read", "a1", "c07", "lgsp", "citizens", "tt", "H05", "can-bo", "name", "000000000007", "024"])
+    @Test(arguments: ["read", "a1", "c07", "lgsp", "citizens", "tt", "H05", "can-bo", "name", "000000000007", "999"])
     func aLineNeedsEachFact(fact: String) {
         #expect(check(reading(at: 20, [7: "Ba"])).missingLines == [])
         #expect(check(reading(at: 20, [7: "Ba"]), log: Self.line.replacing(fact, with: "b")).missingLines.count == 1)

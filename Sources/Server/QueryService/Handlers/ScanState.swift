@@ -117,6 +117,24 @@ final class ScanState {
         if progress == .more { exchange.connection.continueScan(exchange.stream) } else { exchange.finish() }
     }
 
+    /// Whether one batch would end the scan. It logs and charges nothing.
+    func fitsOneBatch(_ search: consuming QueryPlan, _ limits: BatchLimits, _ view: borrowing ReadView)
+        throws(StoreError) -> Bool
+    {
+        let selection = message.selection
+        var (rows, bytes): (Int, ByteWriter) = (0, ByteWriter())
+        _ = try view.find(
+            &search, from: position, keys: (selection.from, selection.to, selection.prefix), examinedMax: .max
+        ) { key, record in
+            rows += 1
+            bytes.write(UInt16(0))
+            bytes.write(raw: key)
+            bytes.write32 { record.write(into: &$0, requested: message.preamble.fields) }
+            return true
+        }
+        return bytes.count < limits.softBytes && (rows < limits.rows || rows == remaining)
+    }
+
     /// Answers with one batch, and leaves this scan as it is. Throws if it would need more.
     func answerWhole(
         by search: inout QueryPlan, _ limits: BatchLimits, _ info: ReplyInfo, through gate: GatedRead,

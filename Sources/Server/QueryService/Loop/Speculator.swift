@@ -75,7 +75,9 @@ struct Speculator {
             }
         } else if case let .lookup(scan) = item.request.body, let lookup = scan.lookup, lookup.plan === plan {
             let (fields, limits) = (scan.message.preamble.fields, scan.limits(item.connection, loop.settings))
-            guard Self.allows(.scan, fields, plan), var search = try view.search(lookup, rows: limits.rows, in: buffer)
+            guard Self.allows(.scan, fields, plan), let trial = try view.search(lookup, rows: limits.rows, in: buffer),
+                try scan.fitsOneBatch(trial, limits, view),
+                var search = try view.search(lookup, rows: limits.rows, in: buffer)
             else { return }
             item.request.speculation = gate.speculate(
                 on: nil, asking: fields?.union(search.query.fields), through: plan, of: loop.replica, view
