@@ -64,7 +64,10 @@ struct Speculator {
             schemaVersion: plan.schema.version)
         var hasTried = false
         if case let .gets(batch) = item.request.body, let get = batch.upcoming(1).first {
-            guard Self.allows(.get, get.fields, plan) else { return }
+            // A record that exceeds the client's frames would be logged twice.
+            guard Self.allows(.get, get.fields, plan), item.connection.outbox.frameBytesMax > Limits.recordBytes else {
+                return
+            }
             let key = Array(batch.keys[get.key])
             item.request.speculation = gate.speculate(
                 on: key, asking: get.fields, through: plan, of: loop.replica, view
