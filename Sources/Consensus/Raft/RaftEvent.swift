@@ -23,8 +23,8 @@ package enum RaftEvent: Sendable {
     /// A membership to change to, as it shall be in the end (`Membership` makes targets). A change of voters goes by way of a joint one,
     /// of which `accepted` tells the position; the leader proposes the end itself. One change at a time. Answered as a proposal is.
     case proposeMembership(ProposalID, Membership)
-    /// The leader shall hand over to this voter, or to the one that is best fit. Answered by `handedOver` or `refused`, at the latest
-    /// after an election timeout and its backoff.
+    /// Transfers leadership to this voter, or to the best one if nil. Answered by `handedOver` or `refused`, at the
+    /// latest after an election timeout and three times the backoff, plus a lease's duration if any lease is valid.
     case transferLeadership(ProposalID, to: NodeID?)
     /// The node shall not lead as long as others can, or shall again. Forgotten at a restart.
     case drain(Bool)

@@ -55,7 +55,7 @@ package struct WorldSettings: Sendable {
     private(set) var hasArchive: Bool = false
     /// Whether the world ends with a `LastingFault`.
     private(set) var hasLastingFault: Bool = false
-    /// Whether the level goes from 3 to 4 with folded indexes. No seed chooses that.
+    /// Whether the level goes from 3 to the newest with folded indexes. No seed chooses that.
     private(set) var hasUpgrade: Bool = false
     var hasPartner: Bool { usesRights || hasConsumers }
     /// Whether the partner is shown a part of every record before anything is agreed on.

@@ -3,7 +3,7 @@ import Core
 import Records
 import Store
 
-/// What clients ask for in a world that is raised from level 3 to 6 with two folded indexes.
+/// What clients ask for in a world that is raised from level 3 to the newest with two folded indexes.
 enum UpgradeWorkload {
     /// The dataset `places`, whose two fields have the same value.
     static let dataset: DatasetID = DatasetID(6)
