@@ -5,6 +5,8 @@ import Harness
 import KhoClient
 
 /// A run of a scenario with `copies`: consumers keep copies by WATCH while records and rights change and nodes fail.
+///
+/// Of `[workload]`, only `clients` (the writers) and `pause_milliseconds` apply.
 @Director final class CopyRun {
     let stage: Stage
     let households: Households

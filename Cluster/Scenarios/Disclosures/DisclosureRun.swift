@@ -7,6 +7,9 @@ import KhoClient
 
 /// A run of a scenario with `log_faults`: four clients read personal data while query nodes and the disks of their
 /// disclosure logs fail.
+///
+/// It needs root, `strace`, `openssl`, a JDK and Python. It lasts at most an hour, because its tokens expire then.
+/// Of `[workload]`, only `pause_milliseconds` applies.
 @Director final class DisclosureRun {
     let stage: Stage
     private(set) var clients: [StepClient] = []

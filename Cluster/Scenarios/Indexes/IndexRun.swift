@@ -5,6 +5,8 @@ import Harness
 import KhoClient
 
 /// A run of a scenario with `[index]`: a loaded dataset gets its indexes while clients go on and nodes are killed.
+///
+/// Of `[workload]`, only `clients` (the writers) and `pause_milliseconds` apply.
 @Director final class IndexRun {
     let stage: Stage
     let build: Scenario.IndexBuild

@@ -3,6 +3,7 @@ import KhoClient
 
 extension CodeDigits {
     /// Asks how long the keys of the dataset and of its code lists are.
+    /// Each code list needs its own request, which can delay the first batch by the client's deadline (10 s).
     ///
     /// - Parameter dataset: with its `importTerms`.
     package init(of dataset: DatasetDescription, by client: KhoClient, context: RequestContext = RequestContext()) async

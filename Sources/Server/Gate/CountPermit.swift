@@ -4,6 +4,8 @@ import Store
 import Wire
 
 /// The proof that a COUNT has its `asked` line or needs none. No count is sent without it.
+///
+/// It is valid only for its own request. Nothing checks that the tally which is sent belongs to the admitted query.
 package struct CountPermit {
     fileprivate let request: GatedRead.RequestID
     fileprivate let paging: Paging

@@ -51,6 +51,7 @@ package final class DisclosureGate: @unchecked Sendable {
     @exclusivity(unchecked) private var condition: DisclosureLog.Condition?
 
     /// - Parameter backlogBytesMax: this loop's share of `Limits.disclosureBacklogBytes`.
+    ///   One step of a request may exceed it, and the log's thread holds a rendered copy of the lines.
     package init(log: DisclosureLog, charges: DailyCharges, backlogBytesMax: Int, execute: @escaping Executor) {
         batch = DisclosureBatch(log: log, charges: charges)
         (self.log, self.backlogBytesMax, self.execute) = (log, backlogBytesMax, execute)
@@ -89,6 +90,7 @@ package final class DisclosureGate: @unchecked Sendable {
 
     /// The refusal of a write that could learn of taken values only by agreements that are at their daily limit. Call
     /// it before the write is tried: afterwards that refusal would tell that the value is taken.
+    /// Writes that are already in flight when the limit is reached are still answered.
     ///
     /// - Parameter probes: for each dataset, the fields of `AccessPlan.probed` that the write sets.
     package func refusal(

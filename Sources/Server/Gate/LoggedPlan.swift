@@ -25,6 +25,7 @@ final class LoggedPlan {
     }
 
     /// A rendered head, with the event loop's notes on it.
+    /// A head is the members of a line from `principal` to `fields`.
     final class Head {
         let key: HeadKey
         let text: LineHead

@@ -38,6 +38,7 @@ package protocol OutboxDelegate: AnyObject {
     /// Bytes that `send` would hand over.
     @inlinable package var readyBytes: Int { frames.count }
     /// Bytes that wait for the disclosure log.
+    /// They count towards the connection's limit of unsent answers.
     @inlinable package var heldBytes: Int { held.bytes }
 
     /// Appends a frame without records. Throws, and appends nothing, if it has more than `max` bytes.

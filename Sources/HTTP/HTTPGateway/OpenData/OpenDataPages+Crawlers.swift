@@ -8,6 +8,9 @@ import Reports
 extension OpenDataPages {
     /// `robots.txt` (RFC 9309). Crawlers may read all records page by page, but no search, filter or order: their
     /// combinations have no end. Of two rules that match, the longer one holds.
+    ///
+    /// Crawlers read this file only at the root of a host. Its rules include the path of `url`, so they can be copied
+    /// into the host's own file.
     var robots: String {
         let pages = Language.allCases.map(root).flatMap { root in
             [

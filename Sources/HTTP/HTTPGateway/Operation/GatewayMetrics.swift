@@ -3,6 +3,8 @@ import Prometheus
 import Synchronization
 
 /// Counts of a process, as Prometheus reads them.
+///
+/// `kho_http_seconds` excludes the time that a request may have waited for a change.
 package final class GatewayMetrics: Sendable {
     private struct State {
         var answers: [UInt: Int] = [:]

@@ -7,6 +7,7 @@ import ServerSockets
 ///
 /// NIO's decoder before it takes bytes apart, and refuses what is no HTTP. The socket is read while a request is
 /// answered, since to stop and to go on would be two system calls. That ends when a second request really comes.
+/// Kho has no request parser or sockets of its own, because they would add some 600 lines at the most exposed port.
 final class HTTPConnection: ChannelDuplexHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundIn = Never

@@ -6,6 +6,7 @@ import Tabular
 
 extension WebService {
     /// `GET` and `POST /v1/datasets/D/records.csv`, `.ndjson`, `.xlsx`: all records that the caller sees, streamed.
+    /// A workbook needs a count first, which can be refused under load before the file begins.
     func file(
         _ code: String, _ kind: Route.FileKind, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> WebResponse {

@@ -5,6 +5,9 @@ import NIOCore
 import NIOHTTP1
 
 /// Answers requests about the repository: who asks, what the URL stands for, and the answer's head.
+///
+/// `Problem`, `WebRequest` and `WebResponse` are not boxed, although that would shrink the async frames. For GETs by
+/// key, the task allocator takes only 1 % of the processor time, and `malloc` and `free` take under 10 %.
 package final class WebService: Responder {
     private static let shortBodyBytes: Int = 4 << 10
 

@@ -56,6 +56,7 @@ extension DatasetReader {
     }
 
     /// The codes that the dataset has. Those of a whole national list would not fit into a filter.
+    /// They come from a cached count, so a newly used code is not found by its name until that count is renewed.
     private func usedCodes(of list: PublishedDataset, by counts: FieldCounts) async -> WordSearch.Codes {
         let used = counts.values.map { Array($0.utf8) }.filter { (1...Limits.recordKeyBytes).contains($0.count) }
         let keys = Array(used.prefix(Limits.webSearchedCodes))

@@ -4,6 +4,8 @@ import Synchronization
 
 /// The searches of recent first pages, for the pages after them. A page token holds for one filter only, and the names
 /// of codes that a request can read may differ from those of the request before.
+///
+/// After a search has expired, the names are read again. If they differ, the link to the next page is no longer valid.
 final class KeptSearches: Sendable {
     struct Key: Hashable, Sendable {
         let dataset: DatasetID
