@@ -10,6 +10,12 @@ package struct HTML: ExpressibleByStringInterpolation, Sendable {
     package init(stringLiteral value: String) { text = value }
     package init(stringInterpolation: StringInterpolation) { text = stringInterpolation.text }
 
+    /// A row of large figures, each below its title. It needs `PaperStyle.tables`.
+    package static func totals(_ totals: [(title: String, figure: String)]) -> HTML {
+        let items: [HTML] = totals.map { "<li>\($0.title) <b>\($0.figure)</b></li>" }
+        return items.isEmpty ? "" : "<ul class=\"totals\">\(items)</ul>\n"
+    }
+
     package struct StringInterpolation: StringInterpolationProtocol {
         fileprivate var text = ""
 

@@ -1,7 +1,11 @@
 /// The CSS of reports.
 package enum PaperStyle {
-    /// What `ReportDocument.content` needs in any frame. Only elements within the class `report` are touched.
+    /// What `ReportDocument.content` needs in any frame. It touches only the classes `report` and `totals`.
     package static let tables = """
+        .totals { display: flex; flex-wrap: wrap; gap: .5em; margin: 1em 0; padding: 0; list-style: none }
+        .totals li { flex: 1 1 9em; display: flex; flex-direction: column; justify-content: space-between;
+          padding: .5em .75em; border-radius: .3em; font-size: .9em; background: #7f9fbf24 }
+        .totals b { font-size: 1.6em; line-height: 1.25 }
         .report td { white-space: pre-line } .report td.number, .report td.short { white-space: nowrap }
         .report .unbroken, .report .crowded td, .report .crowded th { overflow-wrap: anywhere }
         .report .unbroken { min-width: 9em }

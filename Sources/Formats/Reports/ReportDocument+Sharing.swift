@@ -9,16 +9,18 @@ extension ReportDocument {
     ///   - address: of a dataset's page, by its code; nil if it has none.
     package init(_ statistics: SharingStatistics, in language: Language, address: (String) -> String? = { _ in nil }) {
         let isPublished = statistics.index == nil
-        var notes: [Message] = [
+        var notes: [Message] = []
+        var method: [Message] = [
             "Datasets and agreements in force are today's. Requests include those of the owner's own systems.",
             "Proposals are those made in the period, with their outcome until today.",
         ]
-        notes.append(
-            isPublished
-                ? "Only open and listed datasets are counted."
-                : "Not for publication: this report counts every dataset and names every agency.")
+        if isPublished {
+            method.append("Only open and listed datasets are counted.")
+        } else {
+            notes.append("Not for publication: this report counts every dataset and names every agency.")
+        }
         if statistics.isClosed {
-            notes.append("SHA-256 of the period's marks of the disclosure log: \(statistics.marks)")
+            method.append("SHA-256 of the period's marks of the disclosure log: \(statistics.marks)")
         } else {
             notes.append("The period is not closed, so its figures will change.")
         }
@@ -66,6 +68,9 @@ extension ReportDocument {
                     rows: months),
             ])
         showsDayAlone = isPublished
+        footnotes = method
+        // The sums by owner, without the outcomes of proposals.
+        totals = zip(sections[0].columns, sections[0].total ?? []).dropFirst().dropLast(3).map { ($0, $1) }
         self = lacking((statistics.gaps ?? []).map { "Reads may be missing: \(Message.relayed($0))." })
     }
 

@@ -10,7 +10,7 @@ extension ReportDocument {
         let head: [PrintedSheet.Row] = [.title(title), .note(stamp(in: localization))]
         var sheets = sections.map { $0.sheet(in: localization) }
         if sheets.isEmpty { sheets = [PrintedSheet(name: title, widths: [90], rows: [], isLandscape: false)] }
-        sheets[0].rows.insert(contentsOf: notes.map { .note(localization.text($0)) }, at: 0)
+        sheets[0].rows.insert(contentsOf: (footnotes + notes).map { .note(localization.text($0)) }, at: 0)
         for index in sheets.indices { sheets[index].rows.insert(contentsOf: head, at: 0) }
         return try PrintedWorkbook.bytes(of: sheets)
     }

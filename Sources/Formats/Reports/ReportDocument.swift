@@ -16,6 +16,10 @@ package struct ReportDocument: Sendable {
     /// Paragraphs below the title.
     package var notes: [Message]
     package var sections: [ReportSection]
+    /// The sums with which a page begins. The other forms have them only in their tables.
+    var totals: [(column: ReportColumn, cell: ReportCell)] = []
+    /// How the figures were made: paragraphs after the last section, or in a workbook before the `notes`.
+    var footnotes: [Message] = []
 
     package init(title: Message, time: Int64, logIndex: UInt64?, notes: [Message] = [], sections: [ReportSection]) {
         self.title = title
@@ -31,6 +35,11 @@ package struct ReportDocument: Sendable {
         var report = self
         (report.title, report.notes) = ("\(title) (incomplete)", notes + gaps)
         return report
+    }
+
+    /// The sections, and the footnotes as a last one.
+    package var sectionsWithFootnotes: [ReportSection] {
+        footnotes.isEmpty ? sections : sections + [ReportSection(title: "How these figures are made", notes: footnotes)]
     }
 
     /// The line with time and log index.

@@ -104,6 +104,8 @@ public struct DatasetSummary: Equatable, Sendable {
     public var person: String?
     /// The announced or current pause of the dataset, or of an agreement of the principal, that begins first.
     public var pause: Pause?
+    /// The day on which the owner last confirmed an open dataset. Nil beside `figures`, in whose place it is sent.
+    package var confirmedOn: LocalDay?
 
     /// A summary without what is not known.
     public init(ownerName: String, figures: Figures? = nil, about: AboutDataset? = nil) {
@@ -113,14 +115,15 @@ public struct DatasetSummary: Equatable, Sendable {
     // Layout: owner's name string16 · records u64, digest 16, last change i64, all 0 where they are not told · whether
     // they are u8 · whether the owner says more u8, and then what `AboutDataset` writes · changes bool · count u8,
     // order string16 … · person string16, source string16, both empty for none · pause: from i64, until i64, reason
-    // string16, begun bool. Parts that say nothing are left out from the end.
+    // string16, begun bool. Parts that say nothing are left out from the end. Without figures, the last change is the
+    // start of `confirmedOn`, which earlier releases ignore: they would read anything appended as a pause.
 
     package func encode(into out: inout ByteWriter) {
         out.write16(ownerName)
         out.write(figures?.records ?? 0)
         out.write(UInt64(truncatingIfNeeded: (figures?.digest ?? 0) >> 64))
         out.write(UInt64(truncatingIfNeeded: figures?.digest ?? 0))
-        out.write(figures?.changedAt ?? 0)
+        out.write((figures == nil ? confirmedOn?.start : figures?.changedAt) ?? 0)
         out.write(figures != nil)
         out.write(about != nil)
         about?.encode(into: &out)
@@ -147,6 +150,7 @@ public struct DatasetSummary: Equatable, Sendable {
         let hasFigures = try reader.readBool()
         figures =
             hasFigures ? Figures(records: records, digest: digest, changedAt: changedAt == 0 ? nil : changedAt) : nil
+        if !hasFigures, changedAt != 0 { confirmedOn = LocalDay(at: changedAt) }
         about = try reader.readBool() ? try AboutDataset(from: &reader) : nil
         if !reader.isAtEnd { keepsChanges = try reader.readBool() }
         guard !reader.isAtEnd else { return }

@@ -82,6 +82,17 @@ import Testing
         for report in made[1...] { #expect((report.stamp(in: english) == "State on 1970-01-01") == isPublished) }
     }
 
+    @Test func statisticsBeginWithTheirFiguresAndEndWithTheirMethod() throws {
+        let english = Localization(.english)
+        let report = reports(saying: "x", in: .english, isPublished: true)[2]
+        let page = report.content(in: english).text
+        let marks = ["<li>Number of datasets <b>2</b>", "<li>Requests <b>1,200</b>", "By owner", "Twelve", "SHA-256"]
+        let offsets = try marks.map { try #require(page.firstRange(of: $0), "\($0)").lowerBound }
+        #expect(offsets == offsets.sorted() && !page[..<offsets[2]].contains("<p>"))
+        let sheets = try WorkbookReader(try report.workbook(in: english)).sheets
+        #expect(sheets[0].rows.contains { $0.values.contains(.text("Only open and listed datasets are counted.")) })
+    }
+
     @Test(arguments: [([0, 5, 0, 0] as [Int64], 3), ([0, 0, 0, 0], 1), ([1, 0, 0, 0], 4)])
     func theMonthsBeginWithTheFirstRead(_ requests: [Int64], _ rows: Int) {
         var figures = SharingStatistics()

@@ -65,6 +65,9 @@ def read(rig: Rig, clerk: Person) -> None:
     clerk.enter("#purpose", "Lập dự toán")
     clerk.look("table")
     check_first_rows(clerk)
+    with clerk.browser.phone():
+        clerk.enter("thead button")
+        check("cards can be sorted", clerk.browser.find("thead th").get_attribute("aria-sort"), "descending")
     clerk.enter('.bars button[value$="tan-yen"]')
     sheet = openpyxl.load_workbook(download(rig, clerk, ".downloads button")).active
     check("the workbook has the commune's rows", sheet.max_row - 1, 412)
@@ -102,9 +105,9 @@ def update(rig: Rig, owner: Person) -> None:
     sheet = book.active
     name = f"{sheet['B2'].value} mới"
     sheet["B2"], sheet["C3"], sheet["E4"], sheet["G1"], sheet["G2"] = name, "sai", "nhiều", "Ghi chú", "x"
-    sheet["B6"] = "Của tôi"
+    sheet["B6"], sheet["B7"], sheet["E8"] = "Của tôi", "Cũng của tôi", next(NUMBERS) * 100
     sheet.append([f"024{next(NUMBERS):09}", "Người mới", "Việt Yên"])
-    theirs = f"cccd,capital\n024000000004,{next(NUMBERS)}\n024000000005,{next(NUMBERS)}\n"
+    theirs = "cccd,name\n" + "".join(f"02400000000{row},Của họ {next(NUMBERS)}\n" for row in (4, 5, 6))
     rig.kho("import", "ho", "-f", "-", "--context", "of-owner", stdin=theirs)
     book.save(file)
     upload(owner, file)
@@ -112,6 +115,7 @@ def update(rig: Rig, owner: Person) -> None:
     owner.browser.find("[type=radio]").click()
     owner.press("check")
     owner.look("check")
+    check("only cells that both have changed are conflicts", len(owner.browser.texts("[name=mine]")), 2)
     owner.press("commit")
     owner.look("result")
     rejects = openpyxl.load_workbook(download(rig, owner, 'a[href*="rejects"]')).active
@@ -144,6 +148,7 @@ def correct(owner: Person) -> None:
     owner.press("commit")
     owner.look("form-result")
     owner.enter(".buttons button")
+    check("the table has the amount with a separator", bool(re.fullmatch(r"\d+[.,]\d{3}", owner.read("td.number"))))
     check("the result leads back to the search", owner.browser.texts("tbody th"), ["024000001204"])
 
 

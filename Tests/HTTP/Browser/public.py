@@ -15,6 +15,7 @@ import time
 import unicodedata
 import urllib.request
 
+from office.repository import day
 from rig import Browser, Rig, check, wait_until
 from selenium.webdriver.common.by import By
 from selenium.webdriver.support.select import Select
@@ -53,6 +54,19 @@ CONDITIONS = [
     ("xa", "isblank", "empty", ""),
     ("xa", "notblank", "notempty", ""),
 ]
+CLINICS = """
+{kind: dataset, code: phong-kham, name: Phòng khám được cấp phép, owner: my-agency, class: open, key: ma, keyTitle: Mã,
+  fields: [{name: ten, title: Tên phòng khám, kind: string, sensitivity: public},
+    {name: bac_si, title: Bác sĩ, kind: string, sensitivity: personal},
+    {name: thue, title: Mã số thuế, kind: int64, sensitivity: public},
+    {name: mo, title: Hoạt động từ, kind: int64, sensitivity: public},
+    {name: von, title: Vốn đầu tư (đồng), kind: int64, sensitivity: public}]}
+"""
+CLINIC_ROWS = """ma,ten,bac_si,thue,mo,von
+PK1,Phòng khám Hoa Sen,An,2400654321,2004,85000000
+PK2,Phòng khám đa khoa và chẩn đoán hình ảnh Tân Yên,Bình,2400123456,2019,1250000000
+PK3,Nha khoa Ánh Dương,Chi,,1998,640000000
+"""
 
 
 def schools() -> list[tuple[object, ...]]:
@@ -255,6 +269,50 @@ def audit(kho: Kho) -> None:
         browser.audit(name)
 
 
+def read_clinics(rig: Rig, kho: Kho) -> None:
+    """Goes from the front page to a list with a private column, and sorts it on a phone."""
+    browser, today = kho.browser, day(0)
+    rig.kho("apply", "-f", "-", stdin=CLINICS)
+    rig.kho("import", "phong-kham", "-f", "-", "--context", "owner", stdin=CLINIC_ROWS)
+    rig.kho("dataset", "confirm", "phong-kham")
+    for language, home, date, separator in ("vi", "", today, "."), ("en", "/en", "-".join(today.split("/")[::-1]), ","):
+
+        def is_renewed(home: str = home) -> bool:
+            browser.open(f"{kho.root}{home}/")
+            return browser.texts(".renewed a") == ["Phòng khám được cấp phép"]
+
+        wait_until("the front page has the confirmation", is_renewed)
+        check("the front page has totals", browser.texts(".totals b")[0], str(len(browser.texts(".datasets li"))))
+        browser.audit(f"{language}-front")
+        kho.click(".renewed a")
+        check("the list has the day of its confirmation", date in browser.texts("dd"))
+        browser.audit(f"{language}-clinics")
+        with browser.phone():
+            for _ in range(2):
+                kho.click("thead th:last-child a")
+            amount = separator.join(["1", "250", "000", "000"])
+            check(
+                "only an amount has separators",
+                browser.texts("tbody tr:first-child .number"),
+                ["2400123456", "2019", amount],
+            )
+        browser.audit(f"{language}-cards")
+        kho.narrow("von", "eq", amount)
+        kho.search(amount)
+        check("an amount is typed as it is shown", browser.texts("tbody th"), ["PK2"])
+        kho.click("tbody a")
+        browser.audit(f"{language}-clinic")
+        # No month of this cluster has closed, so the site's page gets the content of the current month's file.
+        rig.kho("report", "sharing", today[-4:], "-f", "sharing.html", "--language", language)
+        browser.open((rig.folder / "sharing.html").as_uri())
+        report = browser.find(".report").get_attribute("outerHTML")
+        browser.audit(f"{language}-statistics-file")
+        browser.open(f"{kho.root}{home}/")
+        browser.driver.execute_script("document.querySelector('main').innerHTML = arguments[0]", report)
+        check("statistics begin with their figures", len(browser.texts("h1 + .facts + .totals b")), 6)
+        browser.audit(f"{language}-statistics")
+
+
 def print_times(kho: Kho, datasette: Datasette) -> None:
     """Times a search that is sorted and counted by two columns. Each has another text, so its counts are not cached."""
     client = urllib.request.build_opener(urllib.request.ProxyHandler({}))
@@ -272,6 +330,7 @@ def main() -> None:
     with Rig() as rig:
         browser = rig.browser()
         kho, datasette = Kho(rig, browser), Datasette(rig, browser)
+        read_clinics(rig, kho)
         audit(kho)
         for part in compare_selections, compare_orders, compare_counts, print_times:
             part(kho, datasette)

@@ -22,6 +22,15 @@ from selenium.webdriver.remote.webelement import WebElement
 
 ROOT = Path(__file__).resolve().parents[3]
 PHONE_PIXELS, DESKTOP_PIXELS = 360, 1280
+# The cells of cards that are cut off, lie beside another, or show another label than their column's heading.
+FAULTY_CELLS = """
+return Array.from(document.querySelectorAll('.cards tbody tr > *')).filter(cell => {
+    const box = cell.getBoundingClientRect(), before = cell.previousElementSibling?.getBoundingClientRect();
+    const heading = cell.closest('table').rows[0].cells[cell.cellIndex].querySelector('bdi').textContent;
+    return box.right > innerWidth || cell.scrollWidth > cell.clientWidth || before?.bottom > box.top + 1
+        || cell.dataset.label != heading || !getComputedStyle(cell, '::before').content.includes(heading);
+}).map(cell => cell.outerHTML);
+"""
 
 
 def check(what: str, got: object, expected: object = True) -> None:
@@ -100,10 +109,36 @@ class Browser:
         """Checks the page at 360 px against WCAG AA and for sideways scrolling. Saves NAME.png and NAME-360.png."""
         self._resize(DESKTOP_PIXELS)  # A new tab has a size of its own.
         self._picture(name)
+        table = self._spoken_cells() if self.texts(".cards") else None
+        if table:
+            self._run_axe(f"{name}, wide")
         self._resize(PHONE_PIXELS)
         self._picture(f"{name}-{PHONE_PIXELS}")
         overflow = "return document.documentElement.scrollWidth - document.documentElement.clientWidth"
         check(f"{name}: fits {PHONE_PIXELS} px", self.driver.execute_script(overflow), 0)
+        if table:
+            check(f"{name}: records are cards with labels", self.driver.execute_script(FAULTY_CELLS), [])
+            check(f"{name}: screen readers get the same {len(table)} cells", self._spoken_cells(), table)
+        self._run_axe(name)
+        self._resize(DESKTOP_PIXELS)
+
+    @contextlib.contextmanager
+    def phone(self) -> Iterator[None]:
+        """Makes the window 360 px wide for its body."""
+        self._resize(PHONE_PIXELS)
+        yield
+        self._resize(DESKTOP_PIXELS)
+
+    def _spoken_cells(self) -> list[tuple[str, str]]:
+        """The role and the name of each cell and heading of the page's tables, as a screen reader gets them."""
+        nodes = self.driver.execute_cdp_cmd("Accessibility.getFullAXTree", {})["nodes"]
+        return sorted(
+            (node["role"]["value"], " ".join(node["name"]["value"].split()))
+            for node in nodes
+            if not node["ignored"] and node["role"]["value"] in ("columnheader", "rowheader", "cell")
+        )
+
+    def _run_axe(self, name: str) -> None:
         axe = Axe(self.driver)
         axe.inject()
         results = axe.run(options={"runOnly": {"type": "tag", "values": ["wcag2a", "wcag2aa", "wcag21aa"]}})
@@ -116,7 +151,6 @@ class Browser:
             if rule["id"] != "dlitem" or not self.driver.execute_script(is_grouped, node["target"][0])
         ]
         check(f"{name}: passes {len(results['passes'])} rules of axe, and breaks none", violations, [])
-        self._resize(DESKTOP_PIXELS)
 
     def _resize(self, width: int) -> None:
         # A window cannot be made as narrow as a telephone.

@@ -75,7 +75,7 @@ struct SeenPage {
     func link(_ text: String) throws -> String { try #require(links.first { $0.text == text }, "\(text)").target }
 
     /// The keys of the table's rows.
-    var keys: [String] { Self.pieces(of: html, from: "<th scope=\"row\"><a ", to: "</a>").map { Self.text("<" + $0) } }
+    var keys: [String] { Self.pieces(of: html, from: " scope=\"row\"><a ", to: "</a>").map { Self.text("<" + $0) } }
 
     /// The values of all filters with their counts, as `Xã 1 40`.
     var bars: [String] {

@@ -48,6 +48,12 @@ struct OpenForm: Sendable {
         return next
     }
 
+    /// Sends the form of a record, and returns its check page.
+    func check(step: String = "check", _ typed: [String: [String]] = [:]) async throws -> OpenForm {
+        let answer = try await press(step, typed)
+        return try await person.open(try #require(answer.page.header("Location"), "\(answer.text)"))
+    }
+
     /// Follows the first link whose text begins so, or presses the button that stands for it.
     func follow(_ label: String) async throws -> OpenForm {
         let all = Self.pieces(page.html, "<a ", "</a>") + Self.pieces(page.html, "<button ", "</button>")
@@ -64,9 +70,9 @@ struct OpenForm: Sendable {
     /// The text beside a term of the check page.
     func fact(_ term: String) -> String { Self.text(between("<dt>\(term)</dt>", "</dd>")) }
 
-    /// The texts of the cells of a table's body. The table of records has no class.
-    func rows(_ table: String = "") -> [[String]] {
-        Self.pieces(between(table.isEmpty ? "<table>" : "<table class=\"\(table)\">", "</table>"), "<tr>", "</tr>")
+    /// The texts of the cells of a table's body.
+    func rows(_ table: String = "records") -> [[String]] {
+        Self.pieces(between("<table class=\"\(table)\"", "</table>"), "<tr", "</tr>")
             .dropFirst().map { row in
                 Self.pieces(row, "<t", "</t").map { Self.text("<" + $0) }
             }

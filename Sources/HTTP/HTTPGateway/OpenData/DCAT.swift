@@ -1,3 +1,4 @@
+import Core
 import Localization
 import Records
 
@@ -27,7 +28,7 @@ struct DCAT {
                 home, "dct:language", .resource("http://publications.europa.eu/resource/authority/language/" + language)
             )
         }
-        if let changed = catalogue.datasets.compactMap({ $0.figures?.changedAt }).max() {
+        if let changed = catalogue.datasets.compactMap(\.renewedAt).max() {
             say(home, "dct:modified", .literal(TimestampText.write(changed), type: "xsd:dateTime"))
         }
         for dataset in catalogue.datasets { say(home, "dcat:dataset", .resource(address(dataset))) }
@@ -86,9 +87,9 @@ struct DCAT {
         say(address, "dct:publisher", .resource(url + "/agencies/" + dataset.publisher.code))
         for keyword in dataset.about.keywords { say(address, "dcat:keyword", .text(keyword, .vietnamese)) }
         say(address, "dcat:landingPage", .resource(address))
-        let changed = dataset.figures?.changedAt.map {
-            Triple.Object.literal(TimestampText.write($0), type: "xsd:dateTime")
-        }
+        let changed: Triple.Object? =
+            dataset.figures?.changedAt.map { .literal(TimestampText.write($0), type: "xsd:dateTime") }
+            ?? dataset.confirmedOn.map { .literal(CalendarDate(day: $0.rawValue).text, type: "xsd:date") }
         say(address, "dct:modified", changed)
         say(address, "dct:accrualPeriodicity", dataset.about.frequency.map { .resource(Self.term($0)) })
         if let contact = dataset.about.contact {

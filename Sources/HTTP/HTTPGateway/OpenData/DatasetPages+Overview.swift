@@ -58,6 +58,9 @@ extension DatasetPages where Host == OpenDataPages {
         if let time = dataset.figures?.changedAt {
             facts.append((words.say("Last change"), "\(Readable.time(time, in: language))"))
         }
+        if let day = dataset.confirmedOn {
+            facts.append((words.say("Confirmed as up to date"), "\(Readable.day(day, in: language))"))
+        }
         if let frequency = dataset.about.frequency {
             facts.append((words.say("Updated"), "\(words.name(of: frequency))"))
         }

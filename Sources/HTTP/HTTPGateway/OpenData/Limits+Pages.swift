@@ -4,6 +4,8 @@ import Core
 extension Limits {
     /// Records on one page of a table. A dataset's own page has `webShownRecords`.
     static let webTableRecords = 50
+    /// Datasets that the front page names as renewed last.
+    static let webRenewedDatasets: Int = 5
     /// Bytes of a value in a table. The record's page has all of it.
     static let webCellBytes = 200
     /// Values of one filter beside a table, and on one page of all its values.

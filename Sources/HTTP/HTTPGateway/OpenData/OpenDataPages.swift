@@ -39,6 +39,8 @@ package struct OpenDataPages: Sendable {
             <p>\(words.say("No dataset matches")) \u{201C}\(isolated: query)\u{201D}. <a href=\"\(root(language))/\">\
             \(words.say("Show all"))</a></p>
             """
+        let sums: HTML = parameters.isEmpty ? totals(catalogue, in: language) : ""
+        let renewed: HTML = parameters.isEmpty ? renewals(catalogue, in: language) : ""
         return page(
             title: site.name(in: language), path: "/",
             query: parameters.isEmpty ? "" : "?" + parameters.joined(separator: "&"),
@@ -46,8 +48,8 @@ package struct OpenDataPages: Sendable {
             """
             <h1>\(site.name(in: language))</h1>
             <p class="lead">\(site.description(in: language))</p>
-            \(reportLinks(publication, in: language))\(search(query, choice, in: language))
-            <h2>\(words.say("Datasets")) <small>(\(Readable.number(UInt64(found.count), in: language)))</small></h2>
+            \(sums)\(reportLinks(publication, in: language))\(search(query, choice, in: language))
+            \(renewed)<h2>\(words.say("Datasets")) <small>(\(words.number(UInt64(found.count))))</small></h2>
             \(found.isEmpty ? empty : groups(found, rows, in: language))\(pager)
             """)
     }
@@ -112,6 +114,9 @@ package struct OpenDataPages: Sendable {
                 if let time = figures.changedAt {
                     facts.append("\(words.say("Last change")): \(Readable.time(time, in: language))")
                 }
+            }
+            if let day = dataset.confirmedOn {
+                facts.append("\(words.say("Confirmed as up to date")): \(Readable.day(day, in: language))")
             }
             let about: HTML = dataset.description(in: language).map { "<p>\(isolated: $0.firstSentence)</p>" } ?? ""
             let spans: [HTML] = facts.map { "<span>\($0)</span>" }
@@ -199,32 +204,6 @@ package struct OpenDataPages: Sendable {
             </html>
 
             """
-    }
-}
-
-extension OpenDataPages: TableSite {
-    package var isPublic: Bool { true }
-    package var posted: HTML? { nil }
-
-    package func address(of dataset: PublishedDataset, in language: Language) -> String {
-        "\(root(language))/datasets/\(dataset.code)"
-    }
-
-    package func api(of dataset: PublishedDataset) -> String? { "\(base.text)/v1/datasets/\(dataset.code)" }
-
-    package func frame(_ page: TablePage, of dataset: PublishedDataset, in language: Language) -> HTML {
-        self.page(
-            title: page.title, path: "/datasets/\(dataset.code)\(page.path)", query: page.query,
-            trail: trail(to: dataset, in: language), isIndexed: page.isIndexed, isWide: page.isWide, in: language,
-            page.content)
-    }
-
-    /// The breadcrumbs of the pages below the dataset's own.
-    func trail(to dataset: PublishedDataset, in language: Language) -> [(title: String, path: String)] {
-        [
-            (dataset.publisher.name, "/agencies/\(dataset.publisher.code)"),
-            (dataset.name(in: language), "/datasets/\(dataset.code)"),
-        ]
     }
 }
 

@@ -34,6 +34,11 @@ package struct PublishedDataset: Equatable, Sendable {
     package var actions: DatasetActions = [.get, .scan, .count]
     /// Whether the reader sees a personal key or field.
     package var isPersonal: Bool = false
+    /// The day of the owner's last confirmation; nil beside `figures`.
+    var confirmedOn: LocalDay?
+
+    /// When it was last changed, or else the start of the day of its confirmation, in milliseconds since 1970.
+    var renewedAt: Int64? { figures?.changedAt ?? confirmedOn?.start }
 
     package func name(in language: Language) -> String {
         language == .english ? about.nameEnglish ?? name : name
@@ -61,7 +66,8 @@ extension PublishedDataset {
             schema: Schema(version: dataset.schema.version, fields: fields),
             figures: dataset.summary?.figures, orders: dataset.summary?.orders ?? [], pause: dataset.summary?.pause,
             policy: dataset.describedAt, actions: dataset.actions,
-            isPersonal: dataset.hasPersonalKey || fields.contains { $0.sensitivity >= .personal })
+            isPersonal: dataset.hasPersonalKey || fields.contains { $0.sensitivity >= .personal },
+            confirmedOn: dataset.summary?.confirmedOn)
     }
 }
 

@@ -2,7 +2,7 @@ import Reports
 
 /// The one stylesheet. Text has a contrast of 4.5 : 1 at the least, light and dark (WCAG 2.2, 1.4.3).
 package enum Stylesheet {
-    package static let text = [frame, controls, lists, tables, filters, paper, PaperStyle.tables]
+    package static let text = [frame, controls, lists, tables, cards, filters, paper, PaperStyle.tables]
         .joined(separator: "\n")
 
     private static let frame = """
@@ -63,6 +63,9 @@ package enum Stylesheet {
         .datasets li { padding: .75rem 1rem; border: 1px solid var(--line); border-left: .25rem solid var(--bar);
           border-radius: .3rem; overflow-wrap: anywhere }
         .datasets li > a { font-weight: 600 } .datasets p { margin: .15rem 0 }
+        .renewed { margin: .5rem 0 } .renewed li { display: flex; flex-wrap: wrap; justify-content: space-between;
+          align-items: baseline; gap: 0 1rem; padding: .35rem 0; border-top: 1px solid var(--line);
+          overflow-wrap: anywhere }
         .facts { font-size: .9rem } .facts span { display: inline-block }
         .downloads { display: flex; flex-wrap: wrap; gap: .5rem 2rem; margin: .75rem 0 }
         .downloads li { display: flex; align-items: center; gap: .75rem }
@@ -95,6 +98,26 @@ package enum Stylesheet {
         .rows { font-weight: 600 }
         .pager { display: flex; flex-wrap: wrap; align-items: center; gap: .5rem 1rem; margin: .75rem 0 }
         .pager p { margin: 0 }
+        """
+
+    /// A `CardTable` on a phone. Headings that sort become buttons above the cards, and the others stay for screen
+    /// readers. These skip a card's labels, whose alternative text is empty.
+    private static let cards: String = """
+        @media screen and (max-width: 30rem) { .cards { border: 0; background: none; overflow: visible }
+          .cards :is(table, thead, tbody, tr) { display: block }
+          .cards thead tr { display: flex; flex-wrap: wrap; align-items: center; gap: .4rem }
+          .cards thead tr:has(a, button)::before { content: attr(data-label) ":" / ""; color: var(--soft) }
+          .cards thead th { display: block; max-width: 100%; padding: 0; border: 0; background: none }
+          .cards thead th:not(:has(a, button)) { position: absolute; left: -100vw; width: 1px; overflow: hidden }
+          .cards thead :is(a, button) { display: block; padding: .25rem .7rem; border: 1px solid var(--link);
+            border-radius: 1rem; font-weight: normal; text-align: left; text-decoration: none; overflow-wrap: anywhere }
+          .cards thead [aria-sort] > :is(a, button) { color: var(--on-link); background: var(--link) }
+          .cards tbody tr { margin: .6rem 0; padding: .4rem .75rem; border: 1px solid var(--line);
+            border-radius: .3rem }
+          .cards tbody :is(th, td) { display: flow-root; min-width: 0; max-width: none; padding: .15rem 0 .15rem 7rem;
+            border: 0; text-align: left; white-space: normal; overflow-wrap: anywhere }
+          .cards tbody :is(th, td)::before { content: attr(data-label); content: attr(data-label) / ""; float: left;
+            width: 6.5rem; margin-left: -7rem; color: var(--soft); font-weight: normal } }
         """
 
     private static let filters = """

@@ -65,11 +65,10 @@ package struct Words: Sendable {
 /// Values as people of a language write them.
 package enum Readable {
     /// The number with groups of three digits: 28.444 in Vietnamese, 28,444 in English.
-    static func number(_ number: UInt64, in language: Language) -> String {
-        grouped(String(number), by: language == .english ? "," : ".")
-    }
+    static func number(_ number: UInt64, in language: Language) -> String { grouped(String(number), in: language) }
 
-    private static func grouped(_ digits: String, by sign: String) -> String {
+    static func grouped(_ digits: String, in language: Language) -> String {
+        let sign = language == .english ? "," : "."
         var out = ""
         let count = digits.utf8.count
         for (index, digit) in digits.enumerated() {
@@ -96,7 +95,12 @@ package enum Readable {
         return "\(parts[2])/\(parts[1])/\(parts[0])"
     }
 
-    /// A value of a table.
+    /// The day, as `date` writes it.
+    static func day(_ day: LocalDay, in language: Language) -> String {
+        date(CalendarDate(day: day.rawValue), in: language)
+    }
+
+    /// A value whose number has no separators between thousands.
     package static func value(_ value: Value?, in language: Language) -> String {
         switch value {
         case nil, .null?, .withheld?, .masked?: return ""

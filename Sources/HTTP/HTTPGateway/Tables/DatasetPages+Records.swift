@@ -108,7 +108,7 @@ extension DatasetPages {
     /// The whole value. A code leads to its record in the code list, and to the other records that have it.
     private func value(_ value: Value?, of field: FieldDefinition, _ names: CodeNames) -> HTML {
         if let mark = mark(of: value) { return mark }
-        let text = Readable.value(value, in: language)
+        let text = Readable.value(value, of: field, in: language)
         guard !text.isEmpty else { return "<span class=\"soft\">\(words.say("(empty)"))</span>" }
         guard field.kind == .bool || field.codeList != nil else { return "\(isolated: text)" }
         var shown: HTML = "\(isolated: text)"

@@ -45,15 +45,14 @@ extension DatasetPages {
             let key = String(decoding: record.key, as: UTF8.self)
             let cells = dataset.fields.map { cell(record[$0.id], of: $0, listing.names) }
             let page = link(toRecord: key, in: dataset.published, back: back, "\(isolated: key.cell)")
-            return "<tr><th scope=\"row\">\(page)</th>\(cells)</tr>\n"
+            return CardTable.row(page, title: dataset.published.shownKeyTitle, cells)
         }
         let shown = words.rows(choice.seen + 1, to: choice.seen + UInt64(records.count), of: listing.total)
+        let head: [HTML] = [keyHeading(listing)] + dataset.fields.map { heading(of: $0, listing) }
+        let box: HTML = "role=\"region\" aria-labelledby=\"rows\""
         return """
             \(limits)<div class="pager"><p class="rows" id="rows">\(shown)</p> \(firstPageLink(choice))</div>
-            <div class="wide" role="region" aria-labelledby="rows" tabindex="0"><table>
-            <thead><tr>\(keyHeading(listing))\(dataset.fields.map { heading(of: $0, listing) })</tr></thead>
-            <tbody>\(rows)</tbody></table></div>
-            \(pager(listing))
+            \(CardTable.html("records", box: box, sorting: words.say("Sort"), head: head, rows: rows))\(pager(listing))
             """
     }
 
@@ -64,31 +63,29 @@ extension DatasetPages {
         let reversed = choice.sorted(.init(field: key, column: column, isDescending: true))
         guard let sort = choice.sort else {
             let content: HTML = listing.isSmall ? sortLink(title, "↑", to: reversed) : title
-            return "<th scope=\"col\" aria-sort=\"ascending\">\(content)</th>"
+            return CardTable.heading(content, " aria-sort=\"ascending\"")
         }
-        guard sort.field.id == key.id else {
-            return "<th scope=\"col\">\(sortLink(title, "↕", to: choice.sorted(nil)))</th>"
-        }
+        guard sort.field.id == key.id else { return CardTable.heading(sortLink(title, "↕", to: choice.sorted(nil))) }
         guard sort.isDescending else {
-            return "<th scope=\"col\" aria-sort=\"ascending\">\(sortLink(title, "↑", to: reversed))</th>"
+            return CardTable.heading(sortLink(title, "↑", to: reversed), " aria-sort=\"ascending\"")
         }
         // Without a sort, keys are in the order of their bytes.
         let ascending: RecordChoice.Sort? =
             column == key.name ? nil : RecordChoice.Sort(field: key, column: column, isDescending: false)
-        return "<th scope=\"col\" aria-sort=\"descending\">\(sortLink(title, "↓", to: choice.sorted(ascending)))</th>"
+        return CardTable.heading(sortLink(title, "↓", to: choice.sorted(ascending)), " aria-sort=\"descending\"")
     }
 
     private func heading(of field: FieldDefinition, _ listing: RecordListing) -> HTML {
         let choice: RecordChoice = listing.choice
         let title: HTML = "\(isolated: field.shownTitle)"
-        let start: HTML = field.kind.isNumber ? "<th scope=\"col\" class=\"number\"" : "<th scope=\"col\""
+        let style: HTML = field.kind.isNumber ? " class=\"number\"" : ""
         let current = choice.sort?.field.id == field.id ? choice.sort : nil
         let offered: String? = listing.isSmall ? dataset.order(by: field) : dataset.indexedOrder(by: field)
-        guard let column = offered ?? current?.column else { return "\(start)>\(title)</th>" }
+        guard let column = offered ?? current?.column else { return CardTable.heading(title, style) }
         let other = choice.sorted(.init(field: field, column: column, isDescending: current?.isDescending == false))
-        guard let current else { return "\(start)>\(sortLink(title, "↕", to: other))</th>" }
+        guard let current else { return CardTable.heading(sortLink(title, "↕", to: other), style) }
         let (state, arrow) = current.isDescending ? ("descending", "↓") : ("ascending", "↑")
-        return "\(start) aria-sort=\"\(state)\">\(sortLink(title, arrow, to: other))</th>"
+        return CardTable.heading(sortLink(title, arrow, to: other), "\(style) aria-sort=\"\(state)\"")
     }
 
     private func sortLink(_ title: HTML, _ arrow: String, to choice: RecordChoice) -> HTML {
@@ -97,12 +94,12 @@ extension DatasetPages {
     }
 
     private func cell(_ value: Value?, of field: FieldDefinition, _ names: CodeNames) -> HTML {
-        if let mark = mark(of: value) { return "<td class=\"short\">\(mark)</td>" }
-        let text = Readable.value(value, in: language)
-        if field.kind.isNumber { return "<td class=\"number\">\(text)</td>" }
+        if let mark = mark(of: value) { return CardTable.cell(mark, title: field.shownTitle, style: "short") }
+        let text = Readable.value(value, of: field, in: language)
+        if field.kind.isNumber { return CardTable.cell("\(text)", title: field.shownTitle, style: "number") }
         // Long texts wrap so that more columns fit; a date must not.
         let isShort = text.unicodeScalars.count <= 16 && names.name(of: text, in: field) == nil
-        return "<td class=\"\(isShort ? "short" : "long")\">\(named(text, in: field, names))</td>"
+        return CardTable.cell(named(text, in: field, names), title: field.shownTitle, style: isShort ? "short" : "long")
     }
 
     /// A value, after its name if it is a code that has one.
@@ -143,10 +140,6 @@ extension DatasetPages {
         }
         return "<nav class=\"\(style)\" aria-label=\"\(words.say("Pages of the table"))\">\(content) \(first)</nav>"
     }
-}
-
-extension ValueKind {
-    fileprivate var isNumber: Bool { self == .int64 || self == .double || self == .decimal }
 }
 
 extension String {

@@ -19,6 +19,11 @@ package enum TypedValue {
     static func read(_ typed: String, of field: FieldDefinition, in language: Language?) -> String? {
         var text: String = trimmed(typed)
         guard !text.isEmpty else { return nil }
+        if field.kind.isNumber, let language, let plain = Readable.ungrouped(text, in: language) {
+            // Where the field has fractions, a single separator may be the other language's decimal point.
+            let isWhole: Bool = field.kind != .double && field.scale == 0
+            if isWhole || text.count(where: { $0 == "." || $0 == "," }) > 1 { text = plain }
+        }
         switch field.kind {
         case .date: return day(text, in: language)
         case .timestamp:
@@ -56,7 +61,7 @@ package enum TypedValue {
         if field.kind == .timestamp, let date = CalendarDate(text: text.prefix(10)) {
             return Readable.date(date, in: language) + String(text.dropFirst(10))
         }
-        return Readable.value(try? Value(text: text, kind: field.kind, scale: field.scale), in: language)
+        return Readable.value(try? Value(text: text, kind: field.kind, scale: field.scale), of: field, in: language)
     }
 
     /// The literals of the lowest and the highest value that a result of `read` covers. They differ for timestamps.

@@ -1,4 +1,5 @@
 import Core
+import Localization
 import Records
 
 /// A visitor's search as a term of a filter. Each word is in a text of the row, in the name of one of its codes, or is
@@ -54,6 +55,7 @@ struct WordSearch: Equatable, Sendable {
         let words = Self.words(of: text)
         guard !words.isEmpty else { return nil }
         var groups = Self.groups(of: Array(words.prefix(Limits.filterWords)), dataset, codes)
+        Self.addAmounts(in: text, to: &groups, dataset)
         let columnsMax = dataset.hasWideSearch ? Int.max : max(Limits.filterWordColumns - otherWordColumns, 1)
         var texts = Array(dataset.worded.prefix(columnsMax - 1))
         var missed = Set(dataset.fields.filter { codes[$0.id]?.isComplete == false }.map(\.name))
@@ -105,6 +107,20 @@ struct WordSearch: Equatable, Sendable {
             }
         }
         return groups
+    }
+
+    /// A table shows 12500 as `12.500` or `12,500`, so a row with that number has the words `12` and `500`.
+    private static func addAmounts(in text: String, to groups: inout [Group], _ dataset: BrowsedDataset) {
+        for part in text.split(whereSeparator: \.isWhitespace).map(String.init) {
+            let numbers = Language.allCases.compactMap { Readable.ungrouped(part, in: $0).flatMap { Int64($0) } }
+            guard let number = numbers.first else { continue }
+            let words = SearchWords.split(part)
+            for index in groups.indices where words.contains(groups[index].words[0]) {
+                for field in dataset.fields where field.kind == .int64 {
+                    groups[index].values[field.name, default: []].insert("\(number)")
+                }
+            }
+        }
     }
 
     /// Joins the groups that have the same values, which loses nothing. The cheapest comes first, so that the node

@@ -1,3 +1,4 @@
+import HTTPGateway
 import Reports
 
 /// Pieces of HTML that have no words of their own.
@@ -20,18 +21,17 @@ enum Markup {
 
     static func row(_ term: String, _ value: HTML) -> HTML { "<div><dt>\(term)</dt> <dd>\(value)</dd></div>\n" }
 
-    /// A table that scrolls sideways. The first cell of each row is its heading.
-    static func table(_ style: String, label: String, _ titles: [String], _ rows: [[HTML]]) -> HTML {
-        let head: [HTML] = titles.map { "<th scope=\"col\">\(isolated: $0)</th> " }
-        let body = rows.map { row -> HTML in
-            let cells: [HTML] = row.dropFirst().map { " <td>\($0)</td>" }
-            return "<tr><th scope=\"row\">\(row[0])</th>\(cells)</tr>\n"
+    /// A `CardTable`. The first cell of each row is its heading.
+    ///
+    /// - Parameter isFocused: whether the page opens at the table.
+    static func table(
+        _ style: String, label: String, _ titles: [String], _ rows: [[HTML]], isFocused: Bool = false
+    ) -> HTML {
+        let body = rows.map { row in
+            CardTable.row(row[0], title: titles[0], zip(row, titles).dropFirst().map { CardTable.cell($0, title: $1) })
         }
-        return """
-            <div class="wide" role="group" aria-label="\(label)" tabindex="0"><table class="\(style)">
-            <thead><tr>\(head)</tr></thead><tbody>\(body)</tbody></table></div>
-
-            """
+        let box: HTML = "role=\"group\" aria-label=\"\(label)\"\(isFocused ? " autofocus" : "")"
+        return CardTable.html(style, box: box, head: titles.map { CardTable.heading("\(isolated: $0)") }, rows: body)
     }
 
     /// A link that looks like a button.

@@ -32,6 +32,8 @@ enum StewardStyle {
         del { color: var(--bad) } ins { color: var(--good); font-weight: 600; text-decoration: none }
         @media screen and (min-width: 60rem) { .full h1 { margin: .25rem 0 } .full main > p { max-width: none }
           .full form { margin: .35rem 0; padding-block: .35rem } .full .pager { margin: .35rem 0 } }
+        @media screen and (max-width: 30rem) { .cards .changes td { padding-left: 0 }
+          .cards .changes td::before { display: block; float: none; width: auto; margin: 0 } }
         input[type=file] { width: 100%; height: auto }
         """
 

@@ -189,6 +189,9 @@ struct DescribeHandler {
                 records: statistics.records,
                 digest: statistics.keyedDigest(of: dataset.id, key: view.catalogue.tokenKey),
                 changedAt: statistics.changedAt?.milliseconds)
+        } else if dataset.sharing == .open, !plan.hidesNothing {
+            // No write moves this day, so it tells nothing of the hidden fields.
+            summary.confirmedOn = dataset.confirmed.map { LocalDay(at: $0.time.milliseconds) }
         }
         return summary
     }

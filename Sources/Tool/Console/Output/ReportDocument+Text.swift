@@ -10,7 +10,7 @@ extension ReportDocument {
         var plain: ReportDocument = self
         plain.logIndex = nil
         let head = writer.line(title, .heading) + plain.stamp(in: localization) + "\n" + writer.lines(notes)
-        return ([head] + sections.map(writer.text)).joined(separator: "\n")
+        return ([head] + sectionsWithFootnotes.map(writer.text)).joined(separator: "\n")
     }
 }
 

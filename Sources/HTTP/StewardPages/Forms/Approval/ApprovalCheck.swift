@@ -188,18 +188,13 @@ struct ApprovalCheck {
         var columns: [[String]] = []
         for field in fields { columns.append(await records.labels(found.map { $0[field.id] ?? .null }, of: field)) }
         let titles: [String] = [after.key.title] + fields.map(\.label)
-        let head: [HTML] = titles.map { "<th scope=\"col\">\(isolated: $0)</th> " }
-        let rows: [HTML] = found.indices.map { row -> HTML in
-            let key = String(decoding: found[row].key, as: UTF8.self)
-            let cells: [HTML] = columns.map { " <td>\(isolated: $0[row])</td>" }
-            return "<tr><th scope=\"row\">\(isolated: key)</th>\(cells)</tr>\n"
+        let rows = found.indices.map { row -> [HTML] in
+            ([String(decoding: found[row].key, as: UTF8.self)] + columns.map { $0[row] }).map { "\(isolated: $0)" }
         }
         let heading: String = words.say("The first records that this gives")
         return """
-            <h2 id="sample">\(heading) <small>\(isolated: reach.systems.joined(separator: ", "))</small></h2>
-            <div class="wide" role="region" aria-labelledby="sample" tabindex="0" autofocus><table class="sample">
-            <thead><tr>\(head)</tr></thead><tbody>\(rows)</tbody></table></div>
-
+            <h2>\(heading) <small>\(isolated: reach.systems.joined(separator: ", "))</small></h2>
+            \(Markup.table("sample", label: heading, titles, rows, isFocused: true))
             """
     }
 }

@@ -110,7 +110,7 @@ struct OwnRecords: Sendable {
             switch value {
             case .string(let code): return names[code].map { "\($0) (\(code))" } ?? code
             case .date, .timestamp: return Readable.value(value, in: .vietnamese)
-            default: return Readable.value(value, in: visit.language)
+            default: return Readable.value(value, of: field, in: visit.language)
             }
         }
     }
