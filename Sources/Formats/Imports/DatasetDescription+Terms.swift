@@ -15,7 +15,12 @@ extension DatasetDescription {
     package var mayAdd: Bool { writesWhole || importTerms?.addsRecords == true }
 
     /// That of the caller's workbooks for editing.
-    package var versionKey: VersionKey? { importTerms.map { VersionKey($0.versionKey) } }
+    package var versionKey: VersionKey? { importTerms.map { VersionKey($0.agencyKey) } }
+
+    /// The key that has made a column's versions, if the caller has it.
+    package func versionKey(of column: VersionColumn) -> VersionKey? {
+        importTerms.flatMap { [$0.agencyKey, $0.versionKey].map(VersionKey.init).first { $0.tag == column.keyTag } }
+    }
 
     /// The fields of which a key is made, if a file has no column for it.
     package var keyParts: [FieldDefinition] { (importTerms?.keyParts ?? []).compactMap(schemaWithPausedFields.field) }

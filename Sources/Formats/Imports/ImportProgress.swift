@@ -39,7 +39,7 @@ package struct ImportOptions: Sendable {
     package var isPlan: Bool = false
     /// A comparison ignores what a spreadsheet may lose of a value, as it always does with versions.
     package var isFromSpreadsheet: Bool = false
-    /// An edited row is written even if its record has changed or gone since the download.
+    /// An edited cell is written even if its value has changed since the download.
     package var overwrites: Bool = false
     /// Whether rows with a version have only their edited values, so that they cannot bring a record back.
     package var hasOnlyEdits: Bool = false
@@ -81,7 +81,8 @@ package struct ImportSummary: Sendable {
     package var duplicates = 0
     /// How many records at the start of a mirror's surplus are removed already.
     package var removed = 0
-    /// See `ImportOptions.isPlan`. That of an import which writes has only the outdated rows.
+    /// See `ImportOptions.isPlan`. That of an import which writes has only the outdated and the new rows of a file with
+    /// versions.
     package var plan: ImportPlan = ImportPlan()
 
     package var recordsPerSecond: Double { milliseconds > 0 ? Double(writtenNow) * 1_000 / milliseconds : 0 }

@@ -85,7 +85,9 @@ package final class Importer {
         self.journal = journal
         self.tell = tell
         sender = BatchSender(client: client, dataset: dataset, versions: rows.versionColumn, options)
-        if sender.readsMoreThanItWrites { rows.file?.keepWithheld() }
+        if sender.readsMoreThanItWrites || rows.versionColumn?.dataset == dataset.code {
+            rows.file?.keepWithheld()
+        }
         held = HeldRecords(of: dataset)
     }
 

@@ -22,6 +22,7 @@ package struct OpenedFile {
     package private(set) var shortenedLine: Int?
     private var origin: Workbook.Origin?
     private var downloadedKeys: Set<UInt32> = []
+    private var surveyed: SurveyedFile?
 
     /// The code of the dataset from which the file was exported, if it says so.
     package var source: String? { records.versionColumn?.dataset ?? origin?.dataset }
@@ -80,6 +81,7 @@ package struct OpenedFile {
         (assumptions, keys, lastLine) = (surveyed.assumptions, surveyed.keys, surveyed.lastLine)
         shortenedLine = surveyed.shortenedLine
         origin = surveyed.origin
+        self.surveyed = surveyed
         let keeping = dataset.fieldsKept(isWhole: isWhole)
         kept = surveyed.missing.filter { keeping.contains($0.id) }
         cleared = surveyed.missing.filter { !keeping.contains($0.id) && dataset.schema.field($0.id) != nil }
@@ -101,13 +103,14 @@ package struct OpenedFile {
         options.fileKeys = keys
         options.takesNames = !records.isExact && options.plannedWrite == nil
         options.downloadedKeys = downloadedKeys
-        let hasVersions = versions(of: dataset) != nil
-        if options.overwrites, hasVersions, versions(of: dataset)?.keyTag != dataset.versionKey?.tag {
+        let column = versions(of: dataset)
+        let hasVersions = column != nil
+        if options.overwrites, let column, dataset.versionKey(of: column) == nil {
             throw .invalid(
                 "--overwrite cannot tell which rows were edited, since the workbook was downloaded with other rights")
         }
         let shown = (kept + cleared).first { !dataset.writeOnly.contains($0.id) }
-        if options.overwrites, hasVersions, let shown {
+        if options.overwrites, let column, column.fields == nil, let shown {
             throw .invalid("--overwrite cannot tell which rows were edited, since the column \(shown.name) is missing")
         }
         let read = dataset.schema.fields.filter {
@@ -124,7 +127,10 @@ package struct OpenedFile {
         // A scan for a personal key counts as a question too, and so does each batch that is written.
         let each = dataset.hasPersonalKey && dataset.importTerms?.comparesByScan == true ? 2 : 1
         let listed = isMirror && dataset.hasPersonalKey ? Int(clamping: dataset.summary?.figures?.records ?? 0) : 0
-        let needed = rows * each + listed + (rows + options.batchRecords - 1) / options.batchRecords
+        let batches = (rows + options.batchRecords - 1) / options.batchRecords
+        guard rows * each + listed + batches > left else { return }
+        let edited = column?.fields == nil ? rows : editedRows(RecordComparison(dataset, column, options)) ?? rows
+        let needed = edited * each + listed + min(edited, batches)
         guard needed > left else { return }
         var error = WireError.limitReached
         error.detail = """
@@ -132,6 +138,19 @@ package struct OpenedFile {
             keep only the changed rows in the file, or try tomorrow
             """
         throw .node(error)
+    }
+
+    /// The number of rows whose records must be read. It reads the file once more, and is nil if that fails.
+    private func editedRows(_ rules: RecordComparison) -> Int? {
+        guard let rows = try? surveyed?.records(requiresAll: false) else { return nil }
+        rows.keepWithheld()
+        var count = 0
+        do throws(FileRefusal) {
+            while let (_, outcome) = try rows.next() {
+                if case .record(let row) = outcome, rules.edits(in: row) != nil { count += 1 }
+            }
+        } catch { return nil }
+        return count
     }
 
     /// Reads all records. One that is rejected gives no key.

@@ -37,7 +37,7 @@ struct PostponedDuplicates {
     /// Notes that the last try has written them all.
     mutating func accept(at index: LogIndex) {
         let lines = Set(outcome.duplicates.map(\.line))
-        outcome.rejects.removeAll { lines.contains($0.line) }
+        outcome.rejects.removeAll { lines.contains($0.line) && $0.rule != .conflict }
         outcome.written += outcome.duplicates.count
         outcome.index = max(outcome.index, index)
         outcome.duplicates = []

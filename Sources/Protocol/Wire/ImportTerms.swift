@@ -6,7 +6,9 @@ import Records
 ///     count u16, writable field u16 … | writes whole u8 | reads more u8 | compares values u8 |
 ///     records left u32, 2^32 − 1 for no limit | version key string16 | count u16, key part u16 … | is empty u8 |
 ///     digits u16 | count u16, digits of a part u16 … | compares by scan u8 | last erasure u64 |
-///     1 u8 if it adds records, else nothing
+///     adds records u8 | agency key string16
+///
+/// Those of 0.7.0 end after the last erasure.
 package struct ImportTerms: Equatable, Sendable {
     /// The fields that the principal may write, in some records at the least.
     package var writable: [FieldID] = []
@@ -20,8 +22,10 @@ package struct ImportTerms: Equatable, Sendable {
     package var comparesValues: Bool = false
     /// The personal records that it can still look up today; nil without a limit.
     package var recordsLeft: UInt32?
-    /// The secret of the versions in its workbooks. Only principals of its agency that see the same have it.
+    /// The secret of the versions in its workbooks of 0.7.0. Only principals of its agency that see the same have it.
     package var versionKey: [UInt8] = []
+    /// The secret of the versions in its workbooks. It depends only on the dataset and the agency.
+    package var agencyKey: [UInt8] = []
     /// The fields of which a key is made; empty if there are none, or the principal does not know them all.
     package var keyParts: [FieldID] = []
     /// Whether a scan would show it no record.
@@ -53,7 +57,8 @@ package struct ImportTerms: Equatable, Sendable {
         write(digits.parts.map { UInt16($0) })
         out.write(comparesByScan)
         out.write(lastErasure)
-        if addsRecords { out.write(addsRecords) }
+        out.write(addsRecords)
+        out.write16(agencyKey)
     }
 
     init(from reader: inout ByteReader) throws(DecodingError) {
@@ -71,6 +76,7 @@ package struct ImportTerms: Equatable, Sendable {
         comparesByScan = try reader.readBool()
         lastErasure = try reader.readUInt64()
         if !reader.isAtEnd { addsRecords = try reader.readBool() }
+        agencyKey = reader.isAtEnd ? versionKey : try reader.copiedBytes16()
         guard (writable + keyParts).allSatisfy({ $0.rawValue <= Limits.fieldID }) else {
             throw .invalid(at: reader.position, "impossible field number")
         }

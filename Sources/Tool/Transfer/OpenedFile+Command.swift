@@ -42,13 +42,16 @@ extension OpenedFile {
         }
     }
 
-    /// Warns of a workbook that was downloaded from another dataset, or with other rights.
+    /// Warns of a workbook that was downloaded from another dataset, with other rights, or by 0.7.0.
     package func warnOfSource(for dataset: DatasetDescription) {
         if let source, source != dataset.code {
             StandardStreams.warn("the workbook was exported from dataset \(source), not from \(dataset.code)")
-        } else if let column = records.versionColumn, column.keyTag != dataset.versionKey?.tag {
+        } else if let column = records.versionColumn, dataset.versionKey(of: column) == nil {
             StandardStreams.warn(
                 "the workbook was downloaded with other rights, so each row that differs is a conflict")
+        } else if let column = records.versionColumn, column.fields == nil {
+            StandardStreams.warn(
+                "this workbook is of an older release, so a conflict may include cells that you have not edited")
         } else if records.versionColumn == nil, let exportTime, dataset.summary?.figures?.changedAt ?? 0 >= exportTime {
             StandardStreams.warn(
                 """
@@ -56,6 +59,29 @@ extension OpenedFile {
                 what it changes
                 """)
         }
+    }
+
+    /// Tells what the versions of the file have meant for its import. Returns whether there are conflicts.
+    package func tellOfVersions(_ summary: ImportSummary, isDryRun: Bool) -> Bool {
+        let plan = summary.plan
+        if plan.count(.outdated) > 0 {
+            let count = HumanText.grouped(plan.count(.outdated))
+            StandardStreams.note("unedited rows that are left out, since their records have changed or gone: \(count)")
+        }
+        if records.versionColumn != nil, plan.count(.new) > 0 {
+            let count = HumanText.grouped(plan.count(.new))
+            StandardStreams.note("rows without a version are new records, also if these were deleted before: \(count)")
+            for key in plan.newKeys { StandardStreams.writeError(asItIs: "  \(HumanText.escaped(key))\n") }
+            let more = plan.count(.new) - plan.newKeys.count
+            if more > 0 { StandardStreams.tell("  \(Message("and \(HumanText.grouped(more)) more"))") }
+        }
+        if records.versionColumn != nil, !isDryRun, summary.progress.written > summary.progress.unchanged {
+            StandardStreams.note("download the workbook again for further edits: this one cannot take an edit back")
+        }
+        guard plan.count(.conflict, .gone) > 0 || summary.rejects.hasConflicts else { return false }
+        StandardStreams.note("edited rows conflict with later changes: --diff shows them, and --overwrite writes them")
+        StandardStreams.note("a deleted record returns only if you clear the version of its row")
+        return true
     }
 
     /// What becomes of the fields that the file does not name.

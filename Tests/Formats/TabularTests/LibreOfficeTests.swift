@@ -1,5 +1,5 @@
 import Core
-import Glibc
+import Foundation
 import Records
 import Testing
 
@@ -42,6 +42,17 @@ import Testing
             })
     }()
 
+    /// The same, with numbers of 16 and 17 digits.
+    private static var longNumbers: RandomRecords {
+        var random = SeededRandom(seed: 8)
+        func lengthened(_ value: Value) -> Value {
+            guard case .double = value else { return value }
+            let tie = Double("21.\(Int.random(in: 1_000_000_000_000...9_999_999_999_999, using: &random))5") ?? 0
+            return .double(Bool.random(using: &random) ? tie : .random(in: -1...1, using: &random))
+        }
+        return RandomRecords(records.fields, records.records.map { ($0.key, $0.values.map(lengthened)) })
+    }
+
     /// CSV that was saved as a workbook looks like typed cells, in which each line is an element of a list.
     private static var recordsWithSplitLines: RandomRecords {
         func split(_ value: Value) -> Value {
@@ -60,12 +71,26 @@ import Testing
         {
             try FileAccess.replace("\(folder)/\(name)", try Self.records.written(form))
         }
+        try FileAccess.replace("\(folder)/editing.xlsx", try Self.longNumbers.workbookForEditing())
+    }
+
+    @Test(.enabled(if: folder != nil)) func bothFormatsHaveTheSameCells() throws {
+        let folder = try #require(Self.folder) + "/both"
+        let names = try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasSuffix(".xls") }
+        #expect(!names.isEmpty)
+        for name in names {
+            let old = try XLSTests.contents(InputFile(path: "\(folder)/\(name)"))
+            let new = try XLSTests.contents(InputFile(path: "\(folder)/\(name)x"))
+            #expect(old == new, "\(name)")
+        }
+        print("\(names.count) workbooks have the same cells in both formats")
     }
 
     @Test(.enabled(if: folder != nil)) func savedFilesHaveTheSameValues() throws {
         let folder = try #require(Self.folder)
         for language in ["en-US", "vi-VN"] {
-            for name in ["from-xlsx.xlsx", "from-xlsx.csv", "from-csv.xlsx", "from-csv.csv"] {
+            #expect(try Self.longNumbers.editedCells(in: FileAccess.bytes("\(folder)/\(language)/editing.xlsx")) == 0)
+            for name in ["from-xlsx.xlsx", "from-xlsx.xls", "from-xlsx.csv", "from-csv.xlsx", "from-csv.csv"] {
                 // A workbook keeps the apostrophes that CSV for a spreadsheet has before formulas.
                 if language == "vi-VN", name == "from-csv.xlsx" { continue }
                 let file = try FileAccess.bytes("\(folder)/\(language)/\(name)")

@@ -8,7 +8,10 @@ import Tabular
 let noteTargets: [FuzzTarget] = [
     FuzzTarget(
         name: "row-version", run: checkVersion,
-        seeds: { ["v0123456789abcdef01234567", "Phiên bản (kho:tro-cap:1f3a:5120)"].map { Array($0.utf8) } }),
+        seeds: {
+            ["v0123456789abcdef01234567", "Phiên bản (kho:tro-cap:1f3a:5120)", "Phiên bản (kho:ho:1f3a:0:e1)"]
+                .map { Array($0.utf8) }
+        }),
     FuzzTarget(
         name: "descent", run: checkDescent,
         seeds: { [[UInt8](repeating: 1, count: 16) + [0, 2] + Array(0..<64)] }),

@@ -1,3 +1,5 @@
+import Core
+import KhoClient
 import Tabular
 import Testing
 
@@ -17,6 +19,22 @@ struct EditedSheet {
     }
 
     var csv: [UInt8] { Array(([header] + rows).map { $0.joined(separator: ",") + "\r\n" }.joined().utf8) }
+
+    mutating func set(_ key: String, _ column: String, _ text: String) {
+        guard let column = header.firstIndex(of: column) else { return }
+        for index in rows.indices where rows[index][0] == key { rows[index][column] = text }
+    }
+
+    /// Gives it the versions that 0.7.0 would have written. Its columns must be texts, with the numbers from 1 on.
+    mutating func makeOlder(_ dataset: String, by client: KhoClient) async throws {
+        let id = try #require(try await client.describe(code: dataset)).id
+        let secret = VersionKey(try #require(try await client.describeForImport(id).importTerms).versionKey)
+        header[header.count - 1] = "Phiên bản (kho:\(dataset):\(secret.tag):0)"
+        for (index, row) in rows.enumerated() {
+            let values = row.indices.dropFirst().dropLast().map { (FieldID(UInt16($0)), Value.string(row[$0])) }
+            rows[index][row.count - 1] = secret.wholeRowVersion(of: Array(row[0].utf8), values).text
+        }
+    }
 
     mutating func remove(column: Int) {
         header.remove(at: column)

@@ -64,7 +64,9 @@ import Testing
         for sheet in [second, shifted] { #expect(try imported(sheet.csv, "kin", "--overwrite").status == 65) }
         #expect(try await stored("kin") == both.merging(["A1": ["late"]]) { $1 })
         second.rows[4][2] = ""
-        #expect(try imported(second.csv, "kin").status == 0)
+        let returned = try imported(second.csv, "kin")
+        #expect(returned.status == 0 && returned.text.contains("deleted before: 1\n  A5\n"), "\(returned)")
+        #expect(returned.text.contains("download the workbook again"))
         #expect(try await stored("kin") == both.merging(["A1": ["late"], "A5": ["back"]]) { $1 })
     }
 
@@ -74,10 +76,18 @@ import Testing
         try office.load("hai", ["key,a,b", "A1,a,b", "A2,a,b"])
         var shifted = try await EditedSheet(of: "hai", by: clerk)
         var narrow = shifted
+        var older = shifted
+        try await older.makeOlder("hai", by: office.client("owner"))
         try office.load("hai", ["key,a,b", "A1,theirs,theirs"])
 
         narrow.remove(column: 2)
-        #expect(try imported(narrow.csv, "hai", "--overwrite").text.contains("the column b is missing"))
+        older.remove(column: 2)
+        #expect(try imported(narrow.csv, "hai", "--overwrite").status == 0)
+        #expect(try imported(older.csv, "hai", "--overwrite").text.contains("the column b is missing"))
+        narrow.rows[0][2].removeLast(2)
+        #expect(try imported(narrow.csv, "hai", "--overwrite").text.contains("version is damaged"))
+        narrow.header[2].replace(/:[0-9a-f]{4}:/, with: ":none:", maxReplacements: 1)
+        #expect(try imported(narrow.csv, "hai", "--overwrite").text.contains("cannot tell which rows were edited"))
         // A new first row was sorted in without the versions.
         shifted.rows.append(["A0", "a", "b", shifted.rows[0][3]])
         shifted.rows[0][3] = ""
@@ -87,18 +97,53 @@ import Testing
         #expect(try imported(shifted.csv, "khac", "--dry-run").text.contains("exported from dataset hai"))
     }
 
-    @Test func aTickWritesOnlyHerOwnEditsOfARow() async throws {
+    @Test func inAnOlderWorkbookATickWritesOnlyHerOwnEditsOfARow() async throws {
         let fields = ["a", "b", "c"].map { "{name: \($0), kind: string, sensitivity: public}" }.joined(separator: ", ")
         try office.apply("{kind: dataset, code: bon, owner: owner, class: open, fields: [\(fields)]}")
         try office.load("bon", ["key,a,b,c", "A1,a,b,c", "A2,a,b,c", "A3,a,b,c"])
         var sheet = try await EditedSheet(of: "bon", by: clerk)
+        try await sheet.makeOlder("bon", by: office.client("owner"))
         for index in sheet.rows.indices { sheet.rows[index][1] = "mine" }
         try office.load("bon", ["key,a,b,c", "A1,a,theirs,", "A2,theirs,b,c"])
         try office.cluster.command(["delete", "bon", "A3", "--yes"], as: "owner")
         let check = try await clerk.upload(sheet.csv, to: "bon")
         #expect(check.fact("For you to decide") == "3" && check.text.contains("may have been erased"))
+        #expect(check.text.contains("of an older release") && !check.page.html.contains("name=\"all\""))
         try await check.commit(["mine": ["2", "3"]])
         #expect(try await stored("bon") == ["A1": ["mine", "theirs", ""], "A2": ["mine", "b", "c"]])
+    }
+
+    @Test func oneChoiceSettlesMoreConflictsThanThePageShows() async throws {
+        let fields = ["a", "b"].map { "{name: \($0), kind: string, sensitivity: public}" }.joined(separator: ", ")
+        try office.apply("{kind: dataset, code: dem, owner: owner, class: open, fields: [\(fields)]}")
+        func load(_ header: String, _ cells: String) throws {
+            try office.load("dem", [header] + (100..<350).map { "K\($0),\(cells)" })
+        }
+        try load("key,a,b", "a,b")
+        var sheet = try await EditedSheet(of: "dem", by: clerk)
+        for index in sheet.rows.indices { sheet.rows[index][1] = "mine" }
+        try load("key,a", "theirs")
+        let check = try await clerk.upload(sheet.csv, to: "dem")
+        // A night job on another column, between the check and its button.
+        try load("key,b", "night")
+        let result = try await check.commit(["all": ["mine"]])
+        #expect(result.fact("Written") == "250" && result.page.html.contains("/dem/records.xlsx"))
+        #expect(Set(try await stored("dem").values) == [["mine", "night"]])
+    }
+
+    @Test func oneCorrectionTakesOneRecordOfTheDailyLimit() async throws {
+        try office.apply(
+            """
+            - {kind: dataset, code: mot, owner: owner, class: sharedOnRequest,
+               fields: [{name: a, kind: string, sensitivity: personal}]}
+            - {kind: agreement, code: mot, dataset: mot, consumer: health/health, actions: [get, scan, write],
+               fields: '*', purpose: p, recordsADay: 12}
+            """)
+        try office.load("mot", ["key,a"] + (0..<10).map { "A\($0),a" })
+        let commune = Person(port: clerk.port, token: try office.token("health"))
+        var sheet = try await EditedSheet(of: "mot", by: commune)
+        sheet.set("A3", "a", "mine")
+        #expect(try await commune.upload(sheet.csv, to: "mot").commit().fact("Written") == "1")
     }
 
     @Test func aPauseBeforeTheButtonIsNamed() async throws {
@@ -141,8 +186,8 @@ import Testing
         #expect(try await form.press("check", ["f2": ["sai"], "f4": ["nhiều"]]).faults == ["f2", "f4"])
         try office.load("ho", ["cccd,capital", "\(key),7"])
         let check = try await form.check(["f2": ["việt yên"]])
-        #expect(check.text.contains("Written meanwhile Xã: yen-the → viet-yen"))
-        #expect(try await check.commit(["mine": ["1"]]).follow("Back to the records").rows().map { $0[0] } == [key])
+        #expect(check.fact("Xã") == "Yên Thế (yen-the) → Việt Yên (viet-yen)" && !check.text.contains("meanwhile"))
+        #expect(try await check.commit().follow("Back to the records").rows().map { $0[0] } == [key])
         #expect(try await stored("ho")[key] == ["Chủ hộ 11", "viet-yen", "2020-01-11", "7"])
 
         try await form.check(step: "delete").commit()
@@ -226,13 +271,5 @@ import Testing
         let doubted = try await form.press("check", ["f1": ["7680"], "f2": ["2025"]])
         #expect(doubted.text.contains("have 5 digits"))
         #expect(try await doubted.check().text.contains("7680~2025"))
-    }
-}
-
-extension OpenForm {
-    /// Sends the form of a record, and returns its check page.
-    fileprivate func check(step: String = "check", _ typed: [String: [String]] = [:]) async throws -> OpenForm {
-        let answer = try await press(step, typed)
-        return try await person.open(try #require(answer.page.header("Location"), "\(answer.text)"))
     }
 }

@@ -97,16 +97,18 @@ struct ShownPage: Sendable {
 
     var links: [String] { html.matches(of: /href="([^"]*)"/).map { Self.unescaped(String($0.1)) } }
 
-    /// What a browser would send of the page's `input` elements.
+    /// What a browser would send of the page's `input` and `select` elements.
     var inputs: [(String, String)] {
-        html.matches(of: /<input [^>]*>/).compactMap { match -> (String, String)? in
-            let tag: Substring = match.output
-            let isChoice: Bool = tag.contains("type=\"checkbox\"") || tag.contains("type=\"radio\"")
-            guard let name = tag.firstMatch(of: /\sname="([^"]*)"/)?.1, !tag.contains(" disabled"),
-                !isChoice || tag.contains(" checked")
-            else { return nil }
-            return (String(name), Self.unescaped(String(tag.firstMatch(of: /\svalue="([^"]*)"/)?.1 ?? "")))
-        }
+        let lists = html.matches(of: /<select [^>]*name="(f\d+)".*?<option value="([^"]*)" selected/)
+        return lists.map { (String($0.1), Self.unescaped(String($0.2))) }
+            + html.matches(of: /<input [^>]*>/).compactMap { match -> (String, String)? in
+                let tag: Substring = match.output
+                let isChoice: Bool = tag.contains("type=\"checkbox\"") || tag.contains("type=\"radio\"")
+                guard let name = tag.firstMatch(of: /\sname="([^"]*)"/)?.1, !tag.contains(" disabled"),
+                    !isChoice || tag.contains(" checked")
+                else { return nil }
+                return (String(name), Self.unescaped(String(tag.firstMatch(of: /\svalue="([^"]*)"/)?.1 ?? "")))
+            }
     }
 
     private static func unescaped(_ text: String) -> String {

@@ -138,7 +138,7 @@ import Testing
             page = try await page.press("check", ["answer": page["answer"] + [answer]])
         }
         #expect(["New", "Changed", "Rejected", "To be deleted"].map(page.fact) == ["0", "1", "2", "0"])
-        let cells = "Xã: viet-yen → tan-yen Ngày đăng ký: 2020-01-01 → 2026-04-03 Vốn: 1000 → 5"
+        let cells = "Xã: Việt Yên (viet-yen) → Tân Yên (tan-yen) Ngày đăng ký: 2020-01-01 → 2026-04-03 Vốn: 1000 → 5"
         #expect(page.rows("changes") == [["024000000001 Row 2", cells]])
         #expect(try await stored() == before)
 

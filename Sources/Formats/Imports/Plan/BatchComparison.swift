@@ -12,10 +12,14 @@ struct BatchComparison: Sendable {
 
     /// Returns the records to send, and notes all others in the outcome.
     func writes(among rows: [MappedRecord], _ outcome: inout BatchOutcome) async throws(KhoError) -> [MappedRecord] {
+        let edited = rows.compactMap(rules.edits)
+        count(unchanged: rows.count - edited.count, in: &outcome)
+        guard !edited.isEmpty else { return [] }
         var rules = rules
         rules.codes = await codes.table()
+        let records = try await reader.records(edited.map(\.row.key), fields: rules.fields(for: edited))
         var writes: [MappedRecord] = []
-        for (row, stored) in zip(rows, try await reader.records(rows.map(\.key), fields: rules.fields(for: rows))) {
+        for (row, stored) in zip(edited, records) {
             if let time = stored?.modifiedTime?.milliseconds {
                 outcome.changedAt = max(outcome.changedAt ?? time, time)
             }
@@ -23,25 +27,41 @@ struct BatchComparison: Sendable {
             case .rejected(let reject):
                 // Without versions, a forbidden change stops the import, as it does if a node finds it.
                 if !isPlan, !rules.hasVersions, reject.rule == .refused, let name = reject.column {
-                    let detail = "line \(row.line) changes the field \(name), which you may only read"
+                    let detail = "line \(reject.line) changes the field \(name), which you may only read"
                     throw .node(WireError(.denied, detail: detail))
                 }
                 outcome.rejects.append(reject)
-            case .change(let change) where isPlan: outcome.changes.append(change)
-            case .change(let change) where change.kind.needsChoice:
-                let message =
-                    change.kind == .gone
-                    ? "the record was deleted after the download" : "the record was written after the download"
-                outcome.rejects.append(Reject(line: row.line, rule: .conflict, message: message))
-            case .change(let change) where change.kind != .outdated: writes.append(change.record)
-            case .change(let change):
-                outcome.changes.append(change)
-                fallthrough
-            case .unchanged:
-                outcome.unchanged += 1
-                if !isPlan { outcome.written += 1 }
+            case .changes(let changes) where isPlan: outcome.changes += changes
+            case .changes(let changes): writes += carryOut(changes, &outcome)
+            case .unchanged: count(unchanged: 1, in: &outcome)
             }
         }
         return writes
+    }
+
+    /// Returns the write of a row's changes, if it has one. Nobody is asked, so a conflict is a reject.
+    private func carryOut(_ changes: [RecordChange], _ outcome: inout BatchOutcome) -> [MappedRecord] {
+        changes.compactMap { change in
+            let message: String
+            switch change.kind {
+            case .new, .changed, .removed:
+                if change.kind == .new, rules.hasVersions { outcome.changes.append(change) }
+                return change.record
+            case .outdated:
+                outcome.changes.append(change)
+                count(unchanged: 1, in: &outcome)
+                return nil
+            case .gone: message = "the record was deleted after the download"
+            case .conflict where changes.count == 1: message = "the record was written after the download"
+            case .conflict: message = "a value was changed after the download; the row's other edits are written"
+            }
+            outcome.rejects.append(Reject(line: change.line, rule: .conflict, message: message))
+            return nil
+        }
+    }
+
+    private func count(unchanged rows: Int, in outcome: inout BatchOutcome) {
+        outcome.unchanged += rows
+        if !isPlan { outcome.written += rows }
     }
 }

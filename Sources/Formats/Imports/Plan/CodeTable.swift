@@ -8,18 +8,19 @@ import Synchronization
 package struct CodeTable: Sendable {
     /// Texts are in NFC, so equal strings are equal bytes.
     struct List: Sendable {
-        private(set) var codes: Set<String> = []
+        /// By code, its Vietnamese and then its English name, as far as it has them.
+        private(set) var codes: [String: [String]] = [:]
         /// By name in lower case.
         fileprivate var named: [String: [String]] = [:]
         /// Of a list that names itself, the codes that the file may add.
         var coming: KeyHashes?
 
         mutating func add(_ code: String, names: [String]) {
-            codes.insert(code)
+            codes[code] = names
             for name in Set(names.map { $0.lowercased() }) { named[name, default: []].append(code) }
         }
 
-        fileprivate func has(_ code: String) -> Bool { codes.contains(code) || coming?.contains(code.utf8) == true }
+        fileprivate func has(_ code: String) -> Bool { codes[code] != nil || coming?.contains(code.utf8) == true }
     }
 
     static let codesMax: Int = 100_000
@@ -34,6 +35,32 @@ package struct CodeTable: Sendable {
             else { return (field, value) }
             return (field, .string(codes[0]))
         }
+    }
+
+    /// The codes of the field, in the order of their list; nil if they are unknown, or more than `limit`.
+    package func codes(of field: FieldID, limit: Int) -> [String]? {
+        guard let codes = lists[field]?.codes, codes.count <= limit else { return nil }
+        return codes.keys.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
+    }
+
+    /// The code with its name, such as `Tân Yên (X1)`, or alone if it has none.
+    package func label(of code: String, in field: FieldID, inEnglish: Bool) -> String {
+        guard let names = lists[field]?.codes[code], let name = inEnglish ? names.last : names.first else {
+            return code
+        }
+        return "\(name) (\(code))"
+    }
+
+    /// The table with only the codes that these changes have, as old or new values.
+    package func keeping(codesOf changes: [RecordChange]) -> CodeTable {
+        var table = CodeTable()
+        for cell in changes.flatMap(\.cells) {
+            for code in [cell.old.text, cell.new.text].compactMap({ $0 }) {
+                guard let names = lists[cell.field]?.codes[code] else { continue }
+                table.lists[cell.field, default: List()].add(code, names: names)
+            }
+        }
+        return table
     }
 
     /// Why the value is no code of its field; nil if it is one, or if that is unknown.

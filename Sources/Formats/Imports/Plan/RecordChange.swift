@@ -7,11 +7,11 @@ package struct RecordChange: Equatable, Sendable {
     /// The names are in the output of `kho import --diff`.
     package enum Kind: UInt8, Sendable, CaseIterable {
         case new, changed, removed
-        /// The row was edited, and the record has changed or come since the download.
+        /// These cells were edited, and have changed in the record since the download, or the record has come.
         case conflict
         /// The row was edited, and the record has gone since the download.
         case gone
-        /// The row was not edited, and the record has changed or gone. It is never written.
+        /// A row of a workbook of 0.7.0 was not edited, and the record has changed or gone. It is never written.
         case outdated
 
         /// Whether it is written only if the writer says so.
@@ -41,6 +41,14 @@ package struct RecordChange: Equatable, Sendable {
             operation.fields.map { field in (field.id, old.first { $0.id == field.id }?.value ?? .withheld, field.value)
             }
         }
+    }
+
+    /// One write for this change and another of the same row.
+    func joined(with other: RecordChange) -> RecordChange {
+        var both = operation
+        both.fields += other.operation.fields
+        if both.shownDigest != nil { both.shownDigest = ShownDigest.of((old + other.old).map { ($0.id, $0.value) }) }
+        return RecordChange(kind: kind, line: line, operation: both, old: old + other.old)
     }
 
     /// The write, for an `Importer`.

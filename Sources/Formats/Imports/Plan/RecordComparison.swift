@@ -5,35 +5,26 @@ import Tabular
 
 /// Decides what a row does to its record. It is pure, and knows only what the writer may read.
 ///
-/// With versions it compares three states, as a merge does:
+/// With versions it merges three states of each cell. A row without an edited cell is not compared at all.
 ///
-///     row edited   record changed   outcome
-///     no           no               unchanged
-///     no           yes, or gone     outdated
-///     yes          no               changed
-///     yes          yes, or gone     conflict or gone, unless the two are equal now
+///     edited   the stored value is   outcome
+///     no       any                   not written
+///     yes      as downloaded         changed
+///     yes      as edited             unchanged
+///     yes      another               conflict
 struct RecordComparison: Sendable {
     enum Verdict: Equatable {
         case unchanged
-        case change(RecordChange)
+        /// One, or a row's `changed` cells and then its `conflict`.
+        case changes([RecordChange])
         case rejected(Reject)
-    }
-
-    private enum Versions: Equatable {
-        case none
-        case own(VersionKey)
-        /// Of another agency, or from before the writer's rights changed. They show only that a record existed.
-        case foreign
     }
 
     private typealias Values = [(FieldID, Value)]
 
-    /// Each further field that differs in a conflict doubles the digests that tell the two writers' changes apart.
-    private static let mergedFieldsMax: Int = 8
-
     var codes: CodeTable = CodeTable()
     private let dataset: DatasetDescription
-    private let versions: Versions
+    private let versions: RowVersions
     private let isWhole: Bool
     private let overwrites: Bool
     private let hasOnlyEdits: Bool
@@ -52,22 +43,25 @@ struct RecordComparison: Sendable {
         isExact = !options.isFromSpreadsheet && column?.dataset != dataset.code
         writeOnly = FieldMask(dataset.writeOnly)
         writable = dataset.writable
-        if column?.dataset != dataset.code {
-            versions = .none
-        } else if let key = dataset.versionKey, key.tag == column?.keyTag {
-            versions = .own(key)
-        } else {
-            versions = .foreign
-        }
+        versions = RowVersions(column, of: dataset)
     }
 
-    var hasVersions: Bool { versions != .none }
+    var hasVersions: Bool { if case .none = versions { false } else { true } }
+
+    /// Nil if the file alone shows that the row is not to be written.
+    func edits(in row: MappedRecord) -> EditedRow? {
+        guard isWhole else { return versions.edits(among: row.values, of: row) }
+        let others = dataset.schema.mask.subtracting(writeOnly).subtracting(FieldMask(row.values.map(\.0)))
+        return versions.edits(among: row.values + others.intersection(writable).fields.map { ($0, .null) }, of: row)
+    }
 
     /// The fields that must be read for these rows; nil for all.
-    func fields(for rows: [MappedRecord]) -> [FieldID]? {
-        guard !hasVersions, !isWhole else { return nil }
+    func fields(for rows: [EditedRow]) -> [FieldID]? {
+        guard !hasVersions || versions.areOfCells, !isWhole, rows.allSatisfy({ $0.row.planned == nil }) else {
+            return nil
+        }
         var named = FieldMask()
-        for row in rows { for index in row.values.indices { named.insert(row.values[index].0) } }
+        for row in rows { for index in row.edits.indices { named.insert(row.edits[index].0) } }
         return named.subtracting(writeOnly).fields
     }
 
@@ -76,38 +70,49 @@ struct RecordComparison: Sendable {
         row.values.contains { !writable.contains($0.0) || $0.1 == .withheld }
     }
 
-    /// - Parameter row: one that is planned as a deletion asks for that.
-    func verdict(on row: MappedRecord, _ stored: Record?) -> Verdict {
+    /// - Parameter edited: a row that is planned as a deletion asks for that.
+    func verdict(on edited: EditedRow, _ stored: Record?) -> Verdict {
+        let row = edited.row
         if row.planned?.kind == .delete { return stored.map { removal(of: $0, row) } ?? .unchanged }
-        var values = row.values
-        if isWhole, stored != nil {
-            let others = dataset.schema.mask.subtracting(writeOnly).subtracting(FieldMask(values.map(\.0)))
-            values += others.intersection(writable).fields.map { ($0, .null) }
-        }
-        values = values.filter { differs($0.0, $0.1, stored) }
+        var values = (stored == nil ? row.values : edited.edits).filter { differs($0.0, $0.1, stored) }
         if stored != nil, values.isEmpty { return .unchanged }
-        var kind = kind(of: row, stored)
+        let kind = versions.kind(of: edited, stored, downloaded: downloadedKeys)
         guard kind != .outdated else {
             let nothing = WriteOperation(kind: .update, dataset: dataset.id, key: row.key)
-            return .change(RecordChange(kind: kind, line: row.line, operation: nothing))
+            return .changes([RecordChange(kind: kind, line: row.line, operation: nothing)])
         }
-        if let message = mistake(in: row, as: kind) {
+        if let message = mistake(in: edited, as: kind) {
             return .rejected(Reject(line: row.line, rule: .refused, message: message))
         }
-        if kind == .conflict, let stored { values = edits(among: values, of: row, stored) }
+        if kind == .conflict, let stored { values = versions.ownChanges(among: values, of: row, stored) }
         values = codes.withCodes(values).filter { differs($0.0, $0.1, stored) }
-        // In a conflict, such a difference may be the other writer's.
+        // A code's name in the place of the code is no edit.
+        if let shown = edited.shown, stored != nil { values.removeAll { shown.had($0.1, in: $0.0) } }
+        // In a conflict of a whole row, such a difference may be the other writer's.
         if kind == .conflict, values.contains(where: { writable.contains($0.0) }) {
             values.removeAll { !writable.contains($0.0) }
         }
         if stored != nil, values.isEmpty { return .unchanged }
         if let reject = reject(of: values, in: row, isNew: stored == nil) { return .rejected(reject) }
-        if overwrites, kind == .conflict { kind = .changed }
+        guard let shown = edited.shown, let stored, !overwrites else {
+            return .changes([change(overwrites && kind == .conflict ? .changed : kind, values, of: row, stored)])
+        }
+        let clean = FieldMask(values.map(\.0).filter { shown.had(value(of: $0, in: stored), in: $0) })
+        let parts = [
+            change(.changed, values.filter { clean.contains($0.0) }, of: row, stored),
+            change(.conflict, values.filter { !clean.contains($0.0) }, of: row, stored),
+        ]
+        return .changes(parts.filter { !$0.operation.fields.isEmpty })
+    }
+
+    private func change(_ kind: RecordChange.Kind, _ values: Values, of row: MappedRecord, _ stored: Record?)
+        -> RecordChange
+    {
         var operation = WriteOperation(
             kind: stored == nil ? .put : .update, dataset: dataset.id, key: row.key,
             condition: stored == nil ? .absent : .none, fields: values.map { .init($0.0, $0.1) })
         let old = stored.map { protect(&operation, replacing: values.map(\.0), of: $0) } ?? []
-        return .change(RecordChange(kind: kind, line: row.line, operation: operation, old: old))
+        return RecordChange(kind: kind, line: row.line, operation: operation, old: old)
     }
 
     private func value(of field: FieldID, in stored: Record) -> Value {
@@ -120,46 +125,17 @@ struct RecordComparison: Sendable {
         return isExact && writable.contains(field) || old.afterSpreadsheet != new.afterSpreadsheet
     }
 
-    /// For a row that differs from its record.
-    private func kind(of row: MappedRecord, _ stored: Record?) -> RecordChange.Kind {
-        guard hasVersions else { return stored == nil ? .new : .changed }
-        guard case .own(let key) = versions else {
-            return stored != nil ? .conflict : row.version == nil ? .new : .gone
-        }
-        let sent = key.version(of: row.key, row.values)
-        guard let shown = row.version, sent.key == shown.key else {
-            // The writer has added the row, or has sorted the other columns without the versions.
-            return stored != nil ? .conflict : downloadedKeys.contains(sent.key) ? .gone : .new
-        }
-        guard sent != shown else { return .outdated }
-        guard let now = stored?.fields.map({ ($0.id, $0.value) }) else { return .gone }
-        guard key.version(of: row.key, now) != shown else { return .changed }
-        // Columns that the writer has removed may still be as they were.
-        let rest = now.filter { field, _ in !row.values.contains { $0.0 == field } }
-        return key.version(of: row.key, row.values + rest) == shown ? .outdated : .conflict
-    }
-
-    /// Leaves out the values that differ because the other writer has changed them. The version shows which these are,
-    /// unless both have changed one field.
-    private func edits(among values: Values, of row: MappedRecord, _ stored: Record) -> Values {
-        guard case .own(let key) = versions, (2...Self.mergedFieldsMax).contains(values.count) else { return values }
-        for choice in 1..<(1 << values.count) - 1 {
-            let theirs = values.indices.filter { choice >> $0 & 1 == 1 }.map { values[$0] }
-            let unedited = FieldMask(theirs.map(\.0))
-            let shown = stored.fields.filter { !unedited.contains($0.id) }.map { ($0.id, $0.value) } + theirs
-            if key.version(of: row.key, shown) == row.version { return values.filter { !unedited.contains($0.0) } }
-        }
-        return values
-    }
-
     /// Why the writer must not even be offered to write a row that seems to conflict.
-    private func mistake(in row: MappedRecord, as kind: RecordChange.Kind) -> String? {
+    private func mistake(in edited: EditedRow, as kind: RecordChange.Kind) -> String? {
+        let row = edited.row
         guard kind.needsChoice else { return nil }
         if hasOnlyEdits, kind == .gone { return "the record was deleted meanwhile" }
         if hasOnlyEdits, row.version == nil { return "another record has this key already" }
-        guard case .own(let key) = versions, case let own = key.version(of: row.key, []).key, own != row.version?.key,
-            downloadedKeys.contains(own)
-        else { return nil }
+        guard let own = versions.digest(of: row.key), downloadedKeys.contains(own) else { return nil }
+        guard own != row.version?.key else {
+            let isDamaged = versions.areOfCells && edited.shown == nil
+            return isDamaged ? "the row's version is damaged: download the workbook again" : nil
+        }
         if row.version == nil { return "another row has this row's version: sort all columns together" }
         return "the row has the version of another row: correct its key, or sort all columns together"
     }
@@ -202,7 +178,7 @@ struct RecordComparison: Sendable {
     private func removal(of stored: Record, _ row: MappedRecord) -> Verdict {
         var operation = WriteOperation(kind: .delete, dataset: dataset.id, key: row.key)
         let old = protect(&operation, replacing: stored.fields.map(\.id), of: stored)
-        return .change(RecordChange(kind: .removed, line: row.line, operation: operation, old: old))
+        return .changes([RecordChange(kind: .removed, line: row.line, operation: operation, old: old)])
     }
 
     /// Makes the write depend on the record as it was read. Returns the values that it replaces and the writer sees.
@@ -210,9 +186,11 @@ struct RecordComparison: Sendable {
         _ operation: inout WriteOperation, replacing fields: [FieldID], of stored: Record
     ) -> [WriteOperation.Field] {
         let old = fields.map { ($0, value(of: $0, in: stored)) }.filter { $0.1 != .withheld && $0.1 != .masked }
-        if let index = stored.modifiedAt {
+        let comparesValues = dataset.importTerms?.comparesValues == true
+        // With versions of cells, a later change of another field is no conflict either.
+        if let index = stored.modifiedAt, !(comparesValues && versions.areOfCells && operation.kind == .update) {
             operation.condition = .modifiedAt(index)
-        } else if dataset.importTerms?.comparesValues == true {
+        } else if comparesValues {
             operation.shownDigest = ShownDigest.of(old)
         }
         return old.map { .init($0.0, $0.1) }

@@ -3,18 +3,35 @@ import Inference
 import KhoClient
 import Tabular
 
+/// The changes that need a choice, and that the writer has chosen.
+package struct ChosenChanges: Sendable {
+    /// Those of these lines.
+    package var lines: Set<Int> = []
+    /// Every `conflict`. A record that has gone still needs its own choice.
+    package var hasAllConflicts: Bool = false
+
+    /// None is chosen.
+    package init() {}
+
+    /// Whether the change is to be written.
+    package func writes(_ change: RecordChange) -> Bool {
+        guard change.kind.needsChoice else { return change.kind != .outdated }
+        return lines.contains(change.line) || hasAllConflicts && change.kind == .conflict
+    }
+}
+
 /// The changes of a plan in a temporary file, so that a later import sends exactly these. Owned by one task.
 ///
 /// The file has blocks of `length u32 | change …`, and a change is `kind u8 | line u64 | operation | operation`. The
 /// second operation carries the old values. Only the process that wrote the file reads it.
 package final class StoredChanges: RecordSource {
     private let input: InputFile
-    private let chosen: Set<Int>
+    private let chosen: ChosenChanges
     private var offset: Int = 0
     private var rest: ArraySlice<RecordChange> = []
 
-    /// - Parameter chosen: the lines whose conflicts are to be written.
-    package init(_ input: InputFile, writing chosen: Set<Int> = []) {
+    /// Begins at the file's first block.
+    package init(_ input: InputFile, writing chosen: ChosenChanges = ChosenChanges()) {
         self.input = input
         self.chosen = chosen
     }
@@ -57,14 +74,12 @@ package final class StoredChanges: RecordSource {
     /// The next change that is to be written.
     package func next() throws(FileRefusal) -> (line: Int, outcome: RecordMapping.Outcome)? {
         while true {
-            while let change = rest.popFirst() {
-                guard change.kind.needsChoice ? chosen.contains(change.line) : change.kind != .outdated else {
-                    continue
-                }
+            if var change = rest.popFirst() {
+                if rest.first?.line == change.line { change = change.joined(with: rest.removeFirst()) }
                 return (change.line, .record(change.record))
             }
             guard let block = try nextBlock() else { return nil }
-            rest = block[...]
+            rest = block.filter(chosen.writes)[...]
         }
     }
 }

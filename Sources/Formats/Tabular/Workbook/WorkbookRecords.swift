@@ -13,6 +13,8 @@ final class WorkbookRecords {
     private let columns: RecordColumns
     private let source: WorkbookSource
     private let recordsMax: Int
+    /// Those of the columns.
+    private let fields: FieldMask
     private var container: ZIPWriter
     private var texts: SharedTexts
     /// The sheet's next bytes.
@@ -33,6 +35,7 @@ final class WorkbookRecords {
         self.columns = columns
         self.source = source
         self.recordsMax = recordsMax
+        fields = FieldMask(columns.fields.map(\.id))
         container = ZIPWriter(bytesMax: bytesMax)
         texts = SharedTexts(bytesMax: bytesMax)
     }
@@ -46,15 +49,14 @@ final class WorkbookRecords {
         }
         var titles = source.header(columns)
         if let key = source.versionKey {
-            titles.append(VersionColumn(dataset: source.code, key: key, index: source.index).heading)
+            titles.append(VersionColumn(dataset: source.code, key: key, index: source.index, fields: fields).heading)
         }
         // The header stays in sight.
         let view =
             #"<sheetViews><sheetView workbookViewId="0"><pane ySplit="1" topLeftCell="A2" activePane="bottomLeft" "#
             + #"state="frozen"/></sheetView></sheetViews>"#
         let formats = zip([.string] + columns.fields.map(\.kind) + [.string], titles).map { kind, title in
-            let width = max(kind.cellWidth, min(title.unicodeScalars.count + 2, 40))
-            return (width, kind == .string || kind == .list || kind == .bytes ? CellStyle.text : .general)
+            (max(kind.cellWidth, min(title.unicodeScalars.count + 2, 40)), kind.columnStyle)
         }
         try beginSheet(WorkbookParts.sheet(at: 0), view, formats, into: &out)
         row(1, cells: titles.count) { row, texts in
@@ -70,7 +72,8 @@ final class WorkbookRecords {
         do throws(RecordError) {
             let view = try RecordView(record)
             try view.verify(key: key)
-            let version = try source.versionKey?.version(of: key.withUnsafeBytes { Array($0) }, view.values())
+            let version = try source.versionKey?.version(
+                of: key.withUnsafeBytes { Array($0) }, view.values(), fields: fields)
             try record.withUnsafeBytes { bytes throws(RecordError) in
                 try row(rows + 1, cells: columns.fields.count + 2) { row, texts throws(RecordError) in
                     key.withUnsafeBytes { row.write(key: $0, &texts) }
@@ -79,7 +82,8 @@ final class WorkbookRecords {
                         row.write(try CellContent(view.slot(of: field.id, from: &position), in: bytes), &texts)
                         if texts.hasTooLong, tooLong == nil { tooLong = field.name }
                     }
-                    if let version { row.write(text: texts.number(of: version.text)) }
+                    // Excel shows a long text in the format Text as #####.
+                    if let version { row.write(text: texts.number(of: version.text), .general) }
                 }
             }
         } catch { throw .record(error) }
@@ -190,6 +194,16 @@ extension RecordWriterError {
 }
 
 extension ValueKind {
+    /// The format of the cells that people add to a column.
+    fileprivate var columnStyle: CellStyle {
+        switch self {
+        case .string, .bytes, .list: .text
+        case .date: .date
+        case .timestamp: .time
+        case .bool, .int64, .double, .decimal: .general
+        }
+    }
+
     /// Characters of a column that most values fit.
     fileprivate var cellWidth: Int {
         switch self {

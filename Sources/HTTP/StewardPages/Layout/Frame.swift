@@ -21,6 +21,8 @@ struct Frame: Sendable {
     var isWide: Bool = false
     /// The query of this page in the other language; nil for the usual parameters of its address.
     var query: String?
+    /// What was typed into the form of a record, for an error page to give back.
+    var typed: TypedRecord?
 
     var words: Words { Words.of(address.language) }
 

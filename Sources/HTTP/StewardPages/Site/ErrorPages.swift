@@ -100,7 +100,8 @@ struct ErrorPages {
 
     func page(_ status: HTTPResponseStatus, _ title: String, _ text: String) -> WebResponse {
         let home: HTML = "<p><a href=\"\(frame.address.link("/"))\">\(words.say("Home"))</a></p>"
-        return frame.page(title, status: status, "<h1>\(title)</h1>\n<p>\(text)</p>\n\(home)")
+        let typed: HTML = frame.typed?.rescue(words) ?? ""
+        return frame.page(title, status: status, "<h1>\(title)</h1>\n<p>\(text)</p>\n\(typed)\(home)")
     }
 }
 

@@ -73,6 +73,10 @@ package struct StewardSite: Responder {
         guard methods.contains(request.method) else { return errors.page(.method(allowed: methods)) }
         guard request.method != .POST || isSameOrigin(request.headers) else { return errors.otherSite }
         guard request.body.readableBytes <= Limits.stewardFormBytes else { return errors.page(Problem(.tooLarge)) }
+        var frame = frame
+        if request.method == .POST, ["edit", "update"].contains(where: frame.address.isPage) {
+            frame.typed = FormData(body: Array(request.body.readableBytesView)).flatMap(TypedRecord.init)
+        }
         var token: String? = frame.address.token
         do throws(Problem) {
             if let tokenHeader { token = try service.callers.token(in: request.headers, tokenHeader) }
@@ -83,6 +87,7 @@ package struct StewardSite: Responder {
             (response.note.principal, response.permit) = (caller.principal, response.permit ?? permit)
             return response
         } catch {
+            let errors = ErrorPages(frame: frame)
             return error.status == .forbidden
                 ? errors.noSteward : errors.page(await service.blamed(error), token: token)
         }

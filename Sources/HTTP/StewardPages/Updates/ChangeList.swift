@@ -30,7 +30,7 @@ struct ChangeList: Sendable {
         guard count > 0 else { return "" }
         let fields = check.dataset.schema.fields.filter { !check.kept.contains($0) }
         let rows = examples.map { change -> [HTML] in
-            [name(change)] + fields.map { "\(isolated: shown(change.operation.value(of: $0.id) ?? .null))" }
+            [name(change)] + fields.map { "\(isolated: shown(change.operation.value(of: $0.id) ?? .null, $0.id))" }
         }
         let title = words.say("New records")
         let advice = words.say(
@@ -80,14 +80,31 @@ struct ChangeList: Sendable {
         }
         let group = controls.group(
             "mine", words.say("Tick a record to write your values all the same"),
-            hint: words.say("Without a tick, it stays as it is now."), controls.choices("mine", boxes))
+            hint: words.say("Without a tick, these values stay as they are now."), controls.choices("mine", boxes))
         var sentences = [words.say("These records were written or deleted after you got them.")]
         if plan.count(.gone) > 0 {
             sentences.append(
                 words.say("A missing one may have been erased at a person's request, or be outside your rights."))
         }
         let lead = Markup.warning(sentences.joined(separator: " "))
-        return "\(heading(words.say("For you to decide"), count))\(lead)\(group)\(onlyFirst(examples.count, of: count))"
+        let written = pages.number(plan.count(.conflict))
+        let allLabel = words.say("Write my values in all \(written) records that somebody else has changed")
+        let all =
+            offersAll ? controls.choices("all", [Controls.Choice(value: "mine", label: "<b>\(allLabel)</b>")]) : ""
+        let title = heading(words.say("For you to decide"), count)
+        return "\(title)\(lead)\(all)\(group)\(onlyFirst(examples.count, of: count))"
+    }
+
+    /// Other versions cannot promise that every value of a conflict is her own.
+    private var offersAll: Bool { check.knowsEditedCells && plan.count(.conflict) > 1 }
+
+    /// What she has ticked among the `conflicts`.
+    func chosen(_ data: FormData) -> ChosenChanges {
+        var chosen = ChosenChanges()
+        chosen.hasAllConflicts = offersAll && data["all"] == "mine"
+        let named = chosen.hasAllConflicts ? plan.examples(.gone) : plan.examples(.conflict, .gone)
+        chosen.lines = Set(data[all: "mine"].compactMap { Int($0) }).intersection(named.map(\.line))
+        return chosen
     }
 
     /// What others have done since the download, and the file leaves alone.
@@ -146,7 +163,7 @@ struct ChangeList: Sendable {
     }
 
     private func difference(_ cell: RecordChange.Cell, _ change: RecordChange) -> HTML {
-        var texts = [cell.old, cell.new].map { shown($0).isEmpty ? words.say("(empty)") : shown($0) }
+        var texts = [cell.old, cell.new].map { shown($0, cell.field) }.map { $0.isEmpty ? words.say("(empty)") : $0 }
         // Such as times that differ by seconds, or texts by a space.
         if texts[0].filter({ !$0.isWhitespace }) == texts[1].filter({ !$0.isWhitespace }) {
             texts = [cell.old, cell.new].map { "“\(($0.text ?? "").shortened(toBytes: Self.valueBytes))”" }
@@ -155,8 +172,11 @@ struct ChangeList: Sendable {
         return change.operation.kind == .update ? "\(old) → \(new)" : change.operation.kind == .put ? new : old
     }
 
-    private func shown(_ value: Value) -> String {
-        let text = value == .withheld ? words.say("‹withheld›") : Readable.value(value, in: words.language)
+    private func shown(_ value: Value, _ field: FieldID) -> String {
+        guard value != .withheld else { return words.say("‹withheld›") }
+        guard let definition = check.dataset.schema.field(field) else { return "" }
+        var text = Readable.value(value, of: definition, in: words.language)
+        if let codes = check.codes { text = codes.label(of: text, in: field, inEnglish: words.language == .english) }
         return text.utf8.count > Self.valueBytes ? text.shortened(toBytes: Self.valueBytes) + "…" : text
     }
 
@@ -203,7 +223,7 @@ struct ChangeList: Sendable {
         for change in changes {
             let start = [change.line > 0 ? String(change.line) : nil, change.key, label(of: change.kind)]
             let ends = change.cells.map {
-                [title(of: $0.field), $0.old == .withheld ? shown($0.old) : $0.old.text, $0.new.text]
+                [title(of: $0.field), $0.old == .withheld ? shown($0.old, $0.field) : $0.old.text, $0.new.text]
             }
             for end in ends.isEmpty ? [[nil, nil, nil]] : ends { bytes += csv.line(start + end).utf8 }
         }

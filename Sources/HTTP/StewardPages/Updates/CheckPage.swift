@@ -31,7 +31,10 @@ struct CheckPage {
     func response(_ fault: Fault?) -> WebResponse {
         let faults = [fault].compactMap { $0 }
         var parts: [HTML] = [Controls.hidden("check", check.id)] + check.answers.map { Controls.hidden("answer", $0) }
-        let effect = hasChanges ? words.say("Nothing has been changed yet.") : words.say("This would change nothing.")
+        let effect =
+            hasChanges
+            ? words.say("The changes below are not saved until you confirm them.")
+            : words.say("This would change nothing.")
         parts.append("<p class=\"effect\">\(effect)</p>")
         parts +=
             sent.isFile
@@ -42,9 +45,10 @@ struct CheckPage {
             ? "<button name=\"step\" value=\"commit\" hidden></button>" : ""
         let other =
             sent.isFile ? pages.anotherFile : pages.way(to: "records", sent.back, sent.purpose, words.say("Cancel"))
+        let back: HTML = sent.typed(for: pages.dataset)?.wayBack(words) ?? ""
         return pages.page(
             words.say("Check before you confirm"), status: fault == nil ? .ok : .unprocessableEntity, faults: faults,
-            isForm: true, "\(enter)\(parts)<div class=\"buttons\">\(button)\(other)</div>")
+            isForm: true, "\(enter)\(parts)<div class=\"buttons\">\(button)\(back)\(other)</div>")
     }
 
     private var button: HTML {
@@ -62,6 +66,9 @@ struct CheckPage {
 
     private func ofFile(_ faults: [Fault]) -> [HTML] {
         var parts = [origin.map(Markup.warning) ?? "", facts]
+        if check.knowsEditedCells {
+            parts.append("<p>\(words.say("Only the cells that you have edited since your download are written."))</p>")
+        }
         if sent.removesOthers, rejected > 0 { parts.append(Markup.warning(words.noDeletions)) }
         parts.append(RejectList(pages, check.outcome).html)
         guard check.outcome.progress.read > rejected else {
@@ -98,6 +105,12 @@ struct CheckPage {
             return words.say(
                 "This workbook was downloaded with other rights than you have now, so you decide on each row that differs."
             )
+        case .olderRelease?:
+            return words.say(
+                """
+                This workbook is of an older release, so a conflict may include cells that you have not edited. \
+                Download the list again for further edits.
+                """)
         case .unversioned(let time)?:
             let then = words.time(time)
             let last = check.dataset.summary?.figures?.changedAt

@@ -11,7 +11,7 @@ import Tabular
 /// The form that corrects, adds or deletes one record. It makes a row of the inputs that were edited, and that row takes
 /// the way of a file's.
 ///
-/// Hidden inputs carry the record's key and version, and for each field the text that it had at first.
+/// Hidden inputs carry the record's key, its version with that one's heading, and each field's text as it was at first.
 struct RecordForm {
     private let pages: UpdatePages
     private var data: FormData
@@ -25,7 +25,12 @@ struct RecordForm {
     private var dataset: DatasetDescription { pages.dataset }
     /// Empty for a new record. It is in hexadecimal digits, since a form would change a line break.
     private var key: [UInt8] { Hex.decode(data["stored"]) ?? [] }
-    private var fields: [FieldDefinition] { dataset.schema.fields.filter { dataset.writable.contains($0.id) } }
+
+    private var inputs: [FieldInput] {
+        dataset.schema.fields.filter { dataset.writable.contains($0.id) }.map {
+            FieldInput(field: $0, isRequired: $0.required || key.isEmpty && dataset.keyParts.contains($0), words: words)
+        }
+    }
 
     private var purpose: RequestContext? {
         pages.site().dataset.isPersonal ? RequestContext(purpose: data["purpose"], caseNumber: data["case"]) : nil
@@ -36,17 +41,20 @@ struct RecordForm {
         guard purpose == nil || PurposeForm(site: pages.site(), limit: nil).faults(in: data).isEmpty else {
             return pages.visit.redirect(pages.home + "/records")
         }
-        guard data["page"] == "edit" else { return try await filled().page() }
-        guard data["step"] != "language" else { return page() }
+        let codes = await CodeTable(of: dataset, by: pages.visit.caller.client)
+        guard let typed = TypedRecord(data) else { return try await filled().page(codes) }
+        guard data["step"] != "language", data["step"] != "back" else { return page(codes) }
         var row = MappedRecord(line: 1, key: key, values: [])
         if data["step"] == "delete", !key.isEmpty {
             row.planned = (.delete, .none, nil)
         } else {
-            let faults = await read(into: &row)
-            guard faults.isEmpty else { return page(faults) }
+            let faults = read(into: &row, codes)
+            guard faults.isEmpty else { return page(codes, faults) }
         }
-        let column = dataset.versionKey.map { VersionColumn(dataset: dataset.code, key: $0, index: LogIndex(0)) }
-        return submit(Submission(content: .row(row, column), purpose: purpose, back: data["back"]))
+        var sent = Submission(content: .row(row, VersionColumn(heading: data["column"])), purpose: purpose)
+        sent.back = data["back"]
+        sent.form = (typed, dataset.importTerms?.lastErasure)
+        return submit(sent)
     }
 
     /// The form with the values of the record that the link names, if any.
@@ -55,6 +63,11 @@ struct RecordForm {
         let query = carried ?? pages.visit.frame.address.query.map { ($0.name, $0.value) }
         var form = self
         form.data["back"] = query.first { $0.name == "back" }?.value ?? ""
+        let shown = FieldMask(inputs.map(\.field.id))
+        if let secret = dataset.versionKey {
+            let column = VersionColumn(dataset: dataset.code, key: secret, index: LogIndex(0), fields: shown)
+            form.data["column"] = column.heading
+        }
         guard let key = query.first(where: { $0.name == "key" }).map({ Array($0.value.utf8) }) else {
             guard dataset.mayAdd else { throw .nothingHere }
             return form
@@ -66,32 +79,25 @@ struct RecordForm {
         } catch { throw caller.problem(error) }
         guard let record else { throw .nothingHere }
         form.data["stored"] = Hex.encode(key)
-        form.data["version"] = dataset.versionKey?.version(of: key, record.fields.map { ($0.id, $0.value) }).text ?? ""
-        for field in fields {
-            let value = record[field.id]
-            var text = field.kind == .list ? value?.text ?? "" : Readable.value(value, in: words.language)
-            if value == .withheld { text = words.say("‹withheld›") }
-            for name in [Self.input(field), Self.original(field)] { form.data[name] = FormData.plain(text) }
+        let values = record.fields.map { ($0.id, $0.value) }
+        form.data["version"] = dataset.versionKey?.version(of: key, values, fields: shown).text ?? ""
+        for input in inputs {
+            form.data[input.name] = input.text(of: record[input.field.id])
+            form.data[TypedRecord.original(of: input.name)] = form.data[input.name]
         }
         return form
     }
 
-    private static func input(_ field: FieldDefinition) -> String { "f\(field.id.rawValue)" }
-    private static func original(_ field: FieldDefinition) -> String { "was\(field.id.rawValue)" }
-
-    private func read(into row: inout MappedRecord) async -> [Fault] {
+    private func read(into row: inout MappedRecord, _ codes: CodeTable) -> [Fault] {
         var faults: [Fault] = []
-        let codes = await CodeTable(of: dataset, by: pages.visit.caller.client)
-        for field in fields where key.isEmpty || data[Self.input(field)] != data[Self.original(field)] {
-            let typed = TypedValue.value(data[Self.input(field)], of: field, in: words.language)
+        for input in inputs where key.isEmpty || data[input.name] != data[TypedRecord.original(of: input.name)] {
+            let field = input.field
+            let typed = input.value(of: data[input.name])
             let value = codes.withCodes([(field.id, typed ?? .null)])[0].1
-            var cause = (field.broken(by: value, at: .newest)?.text ?? codes.fault(of: value, in: field.id)).map(
-                words.relayed)
-            if key.isEmpty, value == .null, dataset.keyParts.contains(field) {
-                cause = words.relayed(SchemaRule.required.text)
-            }
-            if typed == nil { cause = words.say("This value cannot be read") }
-            if let cause { faults.append(Fault(input: Self.input(field), text: "\(field.label): \(cause)")) }
+            var cause = field.broken(by: value, at: .newest)?.text ?? codes.fault(of: value, in: field.id)
+            if value == .null, input.isRequired { cause = SchemaRule.required.text }
+            let text = typed == nil ? words.say("This value cannot be read") : cause.map(words.relayed)
+            if let text { faults.append(Fault(input: input.name, text: "\(field.label): \(text)")) }
             row.values.append((field.id, value))
         }
         row.version = Array(data["version"].utf8).withUnsafeBytes { RowVersion(text: $0) }
@@ -104,7 +110,7 @@ struct RecordForm {
 
     /// The inputs of which a new key is made.
     private var typedKey: String {
-        ([data["key"]] + dataset.keyParts.map { data[Self.input($0)] }).joined(separator: "~")
+        ([data["key"]] + dataset.keyParts.map { data[TypedRecord.input($0.id.rawValue)] }).joined(separator: "~")
     }
 
     private func fault(ofKey key: [UInt8], madeOf parts: [[UInt8]]) -> String? {
@@ -121,16 +127,17 @@ struct RecordForm {
         return doubt(key, lengths.whole)
     }
 
-    private func page(_ faults: [Fault] = []) -> WebResponse {
+    private func page(_ codes: CodeTable, _ faults: [Fault] = []) -> WebResponse {
         let controls = Controls(data: data, faults: faults, words: words)
-        var inputs = [Controls.hidden("page", "edit"), Controls.hidden("doubted", faults.isEmpty ? "" : typedKey)]
-        inputs += (["stored", "version", "back"] + fields.map(Self.original)).map { Controls.hidden($0, data[$0]) }
+        var parts = [Controls.hidden("page", "edit"), Controls.hidden("doubted", faults.isEmpty ? "" : typedKey)]
+        let carried = ["stored", "version", "column", "back"] + inputs.map { TypedRecord.original(of: $0.name) }
+        parts += carried.map { Controls.hidden($0, data[$0]) }
         if !key.isEmpty {
-            inputs.append(Markup.facts([(pages.keyTitle, String(decoding: key, as: UTF8.self))]))
+            parts.append(Markup.facts([(pages.keyTitle, String(decoding: key, as: UTF8.self))]))
         } else if dataset.keyParts.isEmpty {
-            inputs.append(controls.privateLine("key", pages.keyTitle))
+            parts.append(controls.privateLine("key", words.required(pages.keyTitle)))
         }
-        inputs += fields.map { controls.privateLine(Self.input($0), $0.label, hint: hint(for: $0)) }
+        parts += inputs.map { $0.html(controls, codes) }
         var buttons = [Controls.button(words.say("Continue"), step: "check", style: "primary")]
         if !key.isEmpty, dataset.writesWhole {
             buttons.append(Controls.button(words.say("Delete the record"), step: "delete", style: "secondary danger"))
@@ -141,24 +148,7 @@ struct RecordForm {
             title, status: faults.isEmpty ? .ok : .unprocessableEntity, trail: pages.site().trail, switchesByForm: true,
             """
             \(words.summary(of: faults))<h1>\(title)</h1>
-            <form id="form" method="post" action="\(pages.link("edit"))">\(inputs)<div class="buttons">\(buttons)</div></form>
+            <form id="form" method="post" action="\(pages.link("edit"))">\(parts)<div class="buttons">\(buttons)</div></form>
             """)
-    }
-
-    private func hint(for field: FieldDefinition) -> String {
-        guard field.codeList == nil else { return words.say("A code, or its name") }
-        let day = Readable.date(
-            CalendarDate(year: 2027, month: 12, day: 31) ?? CalendarDate(day: 0), in: words.language)
-        let example: String
-        switch field.kind {
-        case .string, .bytes: return ""
-        case .bool: return words.say("yes") + " / " + words.say("no")
-        case .int64: example = "1250000"
-        case .double, .decimal: example = Readable.value(.double(1250.5), in: words.language)
-        case .date: example = day
-        case .timestamp: example = day + " 08:30"
-        case .list: example = "a|b|c"
-        }
-        return words.say("Such as \(example)")
     }
 }

@@ -28,6 +28,15 @@ struct ResultPage {
             let look = words.say("Open the record again later, to see whether it has changed.")
             parts.insert(Markup.warning("\(words.cause(problem)) \(result.isFile ? advice : look)"), at: 0)
         }
+        if result.isFile, progress.written > 0, pages.dataset.actions.contains(.scan) {
+            let advice = words.say(
+                """
+                For further edits, download the list again. The old workbook cannot take an edit back, and its new \
+                rows have no versions.
+                """)
+            let download = Markup.button(words.say("Download for Excel"), link: pages.link("records.xlsx"))
+            parts.append("<p>\(advice)</p>\n<p>\(download)</p>")
+        }
         if let first = progress.firstIndex {
             let last = result.problem == nil ? String(progress.index) : "…"
             let undo = words.say(
@@ -39,7 +48,8 @@ struct ResultPage {
         }
         let label = result.isFile ? words.say("Open the records") : words.say("Back to the records")
         let open = pages.way(to: "records", result.back, result.purpose, label)
-        let other: HTML = result.isFile ? pages.anotherFile : ""
+        let other: HTML =
+            result.isFile ? pages.anotherFile : result.unfinished?.typed(for: pages.dataset)?.wayBack(words) ?? ""
         return pages.page(title, isForm: true, "\(parts)<div class=\"buttons\">\(open)\(other)</div>")
     }
 
@@ -47,6 +57,7 @@ struct ResultPage {
         guard result.problem == nil else { return words.say("The update has stopped") }
         guard progress.written + result.outcome.removed > 0 else { return words.say("No row was written") }
         guard result.isFile else {
+            guard result.leftOut == 0 else { return words.say("The record is written in part") }
             return result.outcome.removed > 0 ? words.say("The record is deleted") : words.say("The record is written")
         }
         return progress.rejected > 0

@@ -24,6 +24,8 @@ struct UpdateCheck: Sendable {
         case otherDataset(String)
         /// Its versions are of other rights.
         case otherRights
+        /// Its versions are those of 0.7.0.
+        case olderRelease
         /// A workbook without versions, and when it was downloaded.
         case unversioned(Int64)
     }
@@ -40,6 +42,10 @@ struct UpdateCheck: Sendable {
     /// The fields that the file does not name.
     private(set) var kept: [FieldDefinition] = []
     private(set) var origin: Origin?
+    /// Whether the rows have versions with a digest for each cell.
+    private(set) var knowsEditedCells: Bool = false
+    /// The names of the codes in the plan's examples.
+    private(set) var codes: CodeTable?
     /// Nil if other records stay, as they do beside any reject.
     private(set) var mirror: MirrorPlan?
 
@@ -80,6 +86,9 @@ struct UpdateCheck: Sendable {
         }
         if case .file(let refusal)? = outcome.failure { throw .file(refusal) }
         if case .client(let error)? = outcome.failure { throw .problem(caller.problem(error)) }
+        knowsEditedCells = origin == nil && rows.versionColumn?.fields != nil
+        let examples = plan.examples(.new, .changed, .removed, .conflict, .gone)
+        codes = await CodeTable(of: dataset, by: caller.client).keeping(codesOf: examples)
         guard sent.removesOthers, outcome.progress.read > 0, outcome.progress.rejected == 0, let file,
             let keys = file.keys
         else { return }
@@ -89,7 +98,8 @@ struct UpdateCheck: Sendable {
     /// Whether the fields and the clerk's rights are as they were, and nobody whom it may show was erased.
     /// Each write has its own condition on its record.
     func holds(in now: DatasetDescription) -> Bool {
-        dataset.id == now.id && dataset.schema == now.schema && dataset.versionKey == now.versionKey
+        dataset.id == now.id && dataset.schema == now.schema
+            && dataset.importTerms?.versionKey == now.importTerms?.versionKey
             && dataset.writable == now.writable && dataset.sharing == now.sharing
             && dataset.importTerms?.lastErasure == now.importTerms?.lastErasure
     }
@@ -110,6 +120,6 @@ struct UpdateCheck: Sendable {
             return .otherDataset(other.name)
         }
         guard let column = input.records.versionColumn else { return input.exportTime.map(Origin.unversioned) }
-        return column.keyTag == dataset.versionKey?.tag ? nil : .otherRights
+        return dataset.versionKey(of: column) == nil ? .otherRights : column.fields == nil ? .olderRelease : nil
     }
 }

@@ -49,7 +49,7 @@ struct UpdateFlow {
         if address.isPage("edit") { return try await RecordForm(pages, data).answer(submit) }
         guard !id.isEmpty else { return pages.form() }
         switch await phase() {
-        case nil: return pages.gone
+        case nil: return TypedRecord(data) == nil ? pages.gone : pages.expired
         case .running?: return pages.running
         case .done(let result)?:
             if address.isPage("rejects.xlsx") { return try RejectList(pages, result.outcome).workbook() }
@@ -58,7 +58,12 @@ struct UpdateFlow {
             // Another check would read the records again, and use up a daily limit.
             let answers = request.method == .POST ? data[all: "answer"] : last?.answers ?? []
             guard let shown = last, shown.holds(in: view.description), shown.answers == answers else {
-                return try await check(sent, answers, data["step"] == "commit" ? outdated : nil)
+                do throws(Problem) {
+                    return try await check(sent, answers, data["step"] == "commit" ? outdated : nil)
+                } catch {
+                    guard let typed = sent.typed(for: view.description) else { throw error }
+                    return pages.refusal(error, of: typed)
+                }
             }
             if address.isPage("rejects.xlsx") { return try RejectList(pages, shown.outcome).workbook() }
             if address.isPage("changes.csv") { return ChangeList(pages, shown).file }
@@ -107,8 +112,7 @@ struct UpdateFlow {
         }
         let permit = try visit.caller.load.file()
         let upload = try upload(sent, shown.answers)
-        let named = shown.plan.examples(.conflict, .gone).map(\.line)
-        let chosen = Set(data[all: "mine"].compactMap { Int($0) }).intersection(named)
+        let chosen = ChangeList(pages, shown).chosen(data)
         waiting.start(id) { [uploads] in
             defer { withExtendedLifetime(permit) {} }
             return await UpdateResult(of: sent, shown, writing: chosen, by: upload, in: uploads)
@@ -135,7 +139,7 @@ struct UpdateFlow {
     {
         switch obstacle {
         case .problem(let problem):
-            guard problem.number == WireError.limitReached.number else { throw problem }
+            guard problem.number == WireError.limitReached.number, sent.isFile else { throw problem }
             return pages.form(visit.words.limitReached, problem.status)
         case .comparison(let sentence): return pages.form(visit.words.relayed(sentence), .unprocessableEntity)
         case .restricted(let name): return pages.form(refusingWorkbookOf: name)

@@ -122,6 +122,24 @@ struct UpdatePages: Sendable {
         return form(text, .gone)
     }
 
+    /// The same for the form of one record.
+    var expired: WebResponse {
+        let text = words.say(
+            """
+            A check is kept for 30 minutes. Go back to the form and continue: the new check shows whether your \
+            change is written already.
+            """)
+        return ErrorPages(frame: visit.frame).page(.gone, words.say("This check has expired"), text)
+    }
+
+    /// Says why the form of one record cannot be checked, and leads back to it.
+    func refusal(_ problem: Problem, of typed: TypedRecord) -> WebResponse {
+        var frame = visit.frame
+        frame.typed = typed
+        guard problem.number == WireError.limitReached.number else { return ErrorPages(frame: frame).page(problem) }
+        return ErrorPages(frame: frame).page(problem.status, words.say("This did not work"), words.limitReached)
+    }
+
     var running: WebResponse {
         let text = words.say("Keep this page open: the result will appear here.")
         var response = page(words.say("The records are being written"), "<p role=\"status\">\(text)</p>")

@@ -3,7 +3,7 @@ import Imports
 import Inference
 import KhoClient
 
-/// What the button has done. It keeps no value of a record.
+/// What the button has done. It keeps no value of a record, unless a form was not written.
 struct UpdateResult: Sendable {
     /// With the rejects of the check.
     private(set) var outcome: FileUpload.Outcome = FileUpload.Outcome()
@@ -18,18 +18,18 @@ struct UpdateResult: Sendable {
     let removesOthers: Bool
     let purpose: RequestContext?
     let back: String
+    /// A form that is not written, or only in part.
+    private(set) var unfinished: Submission?
 
     /// Sends the changes of the check.
-    ///
-    /// - Parameter chosen: the lines of the conflicts to write.
     init(
-        of sent: Submission, _ check: UpdateCheck, writing chosen: Set<Int>, by upload: FileUpload,
+        of sent: Submission, _ check: UpdateCheck, writing chosen: ChosenChanges, by upload: FileUpload,
         in uploads: UploadResources
     )
         async
     {
         let plan = check.plan
-        leftOut = plan.count(.conflict, .gone) - chosen.count
+        leftOut = plan.count(.gone) + (chosen.hasAllConflicts ? 0 : plan.count(.conflict)) - chosen.lines.count
         isFile = sent.isFile
         removesOthers = sent.removesOthers
         purpose = sent.purpose
@@ -55,5 +55,6 @@ struct UpdateResult: Sendable {
         outcome.progress.rejected += check.outcome.progress.rejected
         // Those that are news to her come first.
         outcome.rejects = Array((outcome.rejects + check.outcome.rejects).prefix(FileUpload.rejectsMax))
+        if !isFile, problem != nil || refused + leftOut > 0 { unfinished = sent }
     }
 }

@@ -31,7 +31,9 @@ extension ImportTerms {
             }
         comparesValues = catalogue.level.comparesShownValues
         recordsLeft = try exchange.loop.gate.recordsLeft(by: inForce, view)
-        versionKey = Self.versionKey(for: inForce, of: agency, secret: catalogue.tokenKey)
+        let seen = inForce.isOwner ? nil : inForce
+        versionKey = Self.key(of: dataset.id, for: agency, seeing: seen, secret: catalogue.tokenKey)
+        agencyKey = Self.key(of: dataset.id, for: agency, seeing: nil, secret: catalogue.tokenKey)
         if dataset.keyParts.allSatisfy(plan.known.contains) { keyParts = dataset.keyParts }
         isEmpty = sample.keys.isEmpty && sample.isWhole
         digits = KeyDigits(of: sample.keys)
@@ -42,14 +44,16 @@ extension ImportTerms {
         }
     }
 
-    private static func versionKey(for plan: AccessPlan, of agency: AgencyID, secret: [UInt8]) -> [UInt8] {
+    /// - Parameter plan: nil for a key that outlasts changes of fields and rights.
+    private static func key(
+        of dataset: DatasetID, for agency: AgencyID, seeing plan: AccessPlan?, secret: [UInt8]
+    ) -> [UInt8] {
         var message = ByteWriter()
         message.write16("row versions")
-        message.write(plan.dataset.rawValue)
+        message.write(dataset.rawValue)
         message.write(agency.rawValue)
-        // An owner's key outlasts changes of the fields.
-        message.write(plan.isOwner)
-        for grant in plan.grants where !plan.isOwner && !grant.actions.isDisjoint(with: [.get, .scan]) {
+        message.write(plan == nil)
+        for grant in plan?.grants ?? [] where !grant.actions.isDisjoint(with: [.get, .scan]) {
             message.write16(grant.fields.fields.map { UInt8($0.rawValue) })
             message.write32(grant.condition?.encoded() ?? [])
         }

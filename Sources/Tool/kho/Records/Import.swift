@@ -15,8 +15,8 @@ struct ImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "import", abstract: "Import records from a file into a dataset.",
         discussion: """
-            The file is an Excel workbook (.xlsx), CSV or JSON. Its header row must name the key and the fields, by \
-            name or by title. New records are added and existing records are updated. Fields that are not in the \
+            The file is an Excel workbook (.xlsx, .xls), CSV or JSON. Its header row must name the key and the fields, \
+            by name or by title. New records are added and existing records are updated. Fields that are not in the \
             file keep their values.
 
             The notation of numbers and dates is detected. An ambiguous file is refused: nothing is written, and the \
@@ -37,7 +37,7 @@ struct ImportCommand: AsyncParsableCommand {
     var dryRun = false
     @Flag(help: "Compare the file with the stored records, and show what would change. Write nothing.")
     var diff: Bool = false
-    @Flag(help: "Write the edited rows of a clerk's workbook even if their records have changed since its download.")
+    @Flag(help: "Write the edited cells of a clerk's workbook even if their values have changed since its download.")
     var overwrite: Bool = false
     @Option(help: ArgumentHelp("List the rejected records in this CSV file: line, column, rule, message.", valueName: "file"), completion: .file())
     var rejects: String?
@@ -159,7 +159,7 @@ struct ImportCommand: AsyncParsableCommand {
         }
         if summary.duplicates > 0 { tellWayPastDuplicates(dataset) }
         if dryRun { tellUnchecked(dataset) }
-        let hasConflicts = tellOfVersions(summary)
+        let hasConflicts = input.tellOfVersions(summary, isDryRun: dryRun)
         if let difference {
             if let plan = difference.finish(summary, removal?.plan) { output.print(plan) }
         } else {
@@ -308,18 +308,6 @@ struct ImportCommand: AsyncParsableCommand {
             let rest: Message = self.rejects == nil ? "and other causes; --rejects FILE lists each record" : "and other causes"
             StandardStreams.tell("  \(rest)")
         }
-    }
-
-    /// Returns whether there are conflicts.
-    private func tellOfVersions(_ summary: ImportSummary) -> Bool {
-        let outdated = summary.plan.count(.outdated)
-        if outdated > 0 {
-            StandardStreams.note("unedited rows that are left out, since their records have changed or gone: \(HumanText.grouped(outdated))")
-        }
-        guard summary.plan.count(.conflict, .gone) > 0 || summary.rejects.hasConflicts else { return false }
-        StandardStreams.note("edited rows conflict with later changes: --diff shows them, and --overwrite writes them")
-        StandardStreams.note("a deleted record returns only if you clear the version of its row")
-        return true
     }
 
     private func tellWayPastDuplicates(_ dataset: DatasetDescription) {

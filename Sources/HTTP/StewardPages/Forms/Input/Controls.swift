@@ -8,7 +8,7 @@ struct Controls: Sendable {
     let faults: [Fault]
     let words: Words
 
-    /// A checkbox or a radio button.
+    /// A checkbox, a radio button or an option.
     struct Choice: Sendable {
         let value: String
         let label: HTML
@@ -32,6 +32,15 @@ struct Controls: Sendable {
     func privateLine(_ name: String, _ label: String, hint: String = "") -> HTML {
         labelled(
             name, label, hint, "<input type=\"text\" \(attributes(name)) value=\"\(data[name])\" autocomplete=\"off\">")
+    }
+
+    func select(_ name: String, _ label: String, _ choices: [Choice]) -> HTML {
+        let chosen = data[name]
+        let options: [HTML] = choices.map { choice -> HTML in
+            let state: HTML = choice.value == chosen ? " selected" : ""
+            return "<option value=\"\(choice.value)\"\(state)>\(choice.label)</option>"
+        }
+        return labelled(name, label, "", "<select \(attributes(name)) autocomplete=\"off\">\(options)</select>")
     }
 
     func file(_ name: String, _ label: String, hint: String) -> HTML {
