@@ -29,8 +29,14 @@ struct FoundTable {
             let text: [UInt8] = try search.startText(form)
             let (objects, members) = JSONRecognition.layoutWithoutNames(of: text)
             self.init(FileLayout(file: file, rows: .json(form, objects, Self.names(of: members))), [], options)
-            if case let .list(list) = objects, let member = list.member, JSONRecognition.hasOuterID(list, in: text) {
+            guard case let .list(list) = objects, let member = list.member else { return }
+            let dropped = JSONRecognition.outerMembers(list, in: text)
+            if dropped.contains("id") {
                 warnings.append("the id of each object is not imported: copy it into the member \"\(member)\"")
+            }
+            if dropped.contains("geometry") {
+                warnings.append(
+                    "the coordinates of each object are not imported: copy them into the member \"\(member)\"")
             }
         }
     }

@@ -33,6 +33,17 @@ struct HeaderRows {
         }
     }
 
+    /// The titles of rows that are known to be one header.
+    static func titles(of rows: [[String]]) -> [String] {
+        var header = HeaderRows([])
+        header.rows = rows
+        // A merged cell has its text in its top row. If the first title begins lower, the titles are typed over rows.
+        guard rows[0].filled.first != rows.compactMap(\.filled.first).min() else { return header.titles }
+        return (0..<(rows.map(\.count).max() ?? 0)).map { column in
+            rows.map { $0[cell: column] }.filter { !$0.isEmpty }.joined(separator: " ")
+        }
+    }
+
     /// Where the lower row has the titles of ungrouped columns, nothing marks the end of the last group. It is taken to
     /// be no wider than the others.
     private func isAfterGroups(_ column: Int) -> Bool {

@@ -36,7 +36,9 @@ struct TitleSearch {
         let used = (0..<width).filter { column in full.count { !text($0, column).isEmpty } * 2 > full.count }
         func titled(_ header: Header) -> Int { used.count { $0 < header.titles.count && !header.titles[$0].isEmpty } }
         // Most files begin with their header, and the rows below it need no verdict.
-        if top == 0, used.allSatisfy({ !text(0, $0).isEmpty }), !hasValues(0), evidence(0).verdict == .header {
+        if top == 0, used.allSatisfy({ !text(0, $0).isEmpty }), !hasValues(0), !numbersColumns(0),
+            evidence(0).verdict == .header
+        {
             return header(at: 0)
         }
         let record = full.first { hasValues($0) && ColumnNumbering(texts[$0]) == nil }
@@ -61,7 +63,8 @@ struct TitleSearch {
             // Of two columns, the first may have no title.
             let half: Header? = found.first { $0.rows.upperBound == top && $0.titles.first == "" && titled($0) == 1 }
             if used.count == 2, let half { return half }
-            let start = (0...top).first { hasValues($0) || isRecordOfTexts($0) } ?? top
+            var start = (0...top).first { hasValues($0) || isRecordOfTexts($0) } ?? top
+            if numbersColumns(start), ColumnNumbering(texts[start])?.letters != 0 { start += 1 }
             return Header(rows: start..<start, titles: Array(repeating: "", count: width))
         }
         // A second table may have more columns than the first.
@@ -176,7 +179,18 @@ struct TitleSearch {
         while let last = (isCaption(end, inHeaderAt: index) ? [end + 1, end] : [end]).first(where: take) {
             end = last + 1
         }
+        // A row that numbers the columns shows where the header ends.
+        let next = (index..<min(rows.count, index + Self.judgedRowsMax)).first { !mayHaveTitles($0) }
+        if let next, next > end, numbersColumns(next), texts[index].count(where: { !$0.isEmpty }) > 1 {
+            return Header(rows: index..<next, titles: HeaderRows.titles(of: Array(texts[index..<next])))
+        }
         return Header(rows: index..<end, titles: header.titles)
+    }
+
+    /// Whether the row has only words, and is no caption.
+    private func mayHaveTitles(_ index: Int) -> Bool {
+        texts[index].dropFirst().contains { !$0.isEmpty } && !hasValues(index) && !numbersColumns(index)
+            && !texts[index].contains { $0.contains(":") }
     }
 
     /// Whether the row is one text between two rows of titles, such as `Đơn vị: người`. Without a colon or the word for
@@ -189,7 +203,16 @@ struct TitleSearch {
             || caption == text(index, 0) && text(top, 0).isEmpty && !text(index + 1, 0).isEmpty
     }
 
-    private func numbersColumns(_ index: Int) -> Bool { index > 0 && ColumnNumbering(texts[index])?.hasSigns == true }
+    /// Whether the row only numbers the columns. Months beside an untitled column are titles, and so is a first row
+    /// `a, b, c`.
+    private func numbersColumns(_ index: Int) -> Bool {
+        guard let numbering = ColumnNumbering(texts[index]) else { return false }
+        if numbering.hasSigns { return index > 0 }
+        guard numbering.count >= 3, full.allSatisfy({ text($0, 0).isEmpty }) || !text(index, 0).isEmpty else {
+            return false
+        }
+        return index > 0 || (1..<numbering.count).contains(numbering.letters)
+    }
 
     /// Whether the row has numbers, dates or codes. Years and numbers that count up may be titles.
     private func hasValues(_ index: Int) -> Bool {

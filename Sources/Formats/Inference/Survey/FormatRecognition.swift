@@ -5,16 +5,23 @@ enum FormatRecognition {
     /// Returns the format. For an unsupported one it throws a refusal with a remedy.
     static func format(of start: [UInt8], name: String) throws(FileRefusal) -> FileFormat {
         if start.starts(with: [0x50, 0x4B, 0x03, 0x04]) { return try container(start) }
+        if XLSConverter.recognises(start) { return .workbook }
         for (sign, what, way) in unread where start.starts(with: sign) {
             throw FileRefusal("\(name) is \(what)", remedy: OptionText(stringLiteral: way))
         }
         let text = start.drop { $0 <= 0x20 || $0 == 0xEF || $0 == 0xBB || $0 == 0xBF || $0 == 0xFF || $0 == 0xFE }
-        let first = text.filter { $0 != 0 }.prefix(16).map { $0 | 0x20 }
-        for sign in ["<!doctype html", "<html", "<table", "<meta", "<?xml", "<head", "<style"]
+        let narrow = Array(text.filter { $0 != 0 })
+        let first = narrow.prefix(16).map { $0 | 0x20 }
+        for sign in ["<!doctype html", "<html", "<table", "<meta", "<head", "<style"]
         where first.starts(with: sign.utf8) {
             throw FileRefusal(
-                "\(name) is a web page or XML, whatever it is called",
+                "\(name) is a web page, whatever it is called",
                 remedy: "open it in Excel or LibreOffice, and save it as .xlsx")
+        }
+        if isXML(narrow) {
+            throw FileRefusal(
+                "\(name) is XML, which Kho does not read",
+                remedy: "ask for CSV or JSON, or open it in Excel and save it as .xlsx")
         }
         // As CSV, JSON below a comment would be refused for a quotation mark in another line.
         let isCalledJSON = [".json", ".jsonl", ".ndjson"].contains(where: name.lowercased().hasSuffix)
@@ -22,6 +29,17 @@ enum FormatRecognition {
         guard text.first == UInt8(ascii: "[") else { return text.first == UInt8(ascii: "{") ? .json : .csv }
         // A title may begin with a bracket too: `[Mẫu 01]`.
         return text.dropFirst().first { $0 > 0x20 }.map { "{[]\"".utf8.contains($0) } ?? true ? .json : .csv
+    }
+
+    /// Whether the text begins as XML does. Titles may be in angle brackets too, but a record comes before any end tag.
+    private static func isXML(_ text: [UInt8]) -> Bool {
+        guard text.first == UInt8(ascii: "<") else { return false }
+        if ["<?xml", "<!"].contains(where: { text.starts(with: $0.utf8) }) { return true }
+        let marks = ["</", "/>", "xmlns"].compactMap { text.firstRange(of: Array($0.utf8))?.upperBound }
+        guard let end = marks.min() else { return false }
+        return text[..<end].split(separator: 0x0A).allSatisfy { line in
+            line.first { $0 > 0x20 }.map { $0 == UInt8(ascii: "<") } ?? true
+        }
     }
 
     /// The format of a ZIP container, which may be a workbook of Excel or of another program.
@@ -39,10 +57,6 @@ enum FormatRecognition {
     }
 
     private static let unread: [([UInt8], String, String)] = [
-        (
-            [0xD0, 0xCF, 0x11, 0xE0], "a workbook of Excel 97, or one with a password",
-            "open it in Excel or LibreOffice, and save it as .xlsx without a password"
-        ),
         ([0x1F, 0x8B], "compressed by gzip", "gunzip it first"),
         ([0x28, 0xB5, 0x2F, 0xFD], "compressed by Zstandard", "unzstd it first"),
         ([0xFD, 0x37, 0x7A, 0x58, 0x5A], "compressed by xz", "unxz it first"),

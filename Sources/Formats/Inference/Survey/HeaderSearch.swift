@@ -175,7 +175,9 @@ struct ColumnNumbering {
             cell.count == 1 && cell[0] | 0x20 == letter
         }.count
         let numbers = cells.dropFirst(letters).map { Int(String(decoding: $0, as: UTF8.self)) }
-        guard cells.count >= 2, numbers.enumerated().allSatisfy({ $0.element == $0.offset + 1 }) else { return nil }
+        // The numbers begin at 1, or count on from several letters: `A, B, 3, 4`.
+        let first = letters > 1 && numbers.first == letters + 1 ? letters + 1 : 1
+        guard cells.count >= 2, numbers.enumerated().allSatisfy({ $0.element == $0.offset + first }) else { return nil }
         count = cells.count
         self.letters = letters
         hasBrackets = filled.contains { $0.first == UInt8(ascii: "(") }

@@ -46,14 +46,14 @@ struct JSONRecognition {
         }
     }
 
-    /// Whether the list's first object has an `id` beside the member with its values, and none in it.
-    static func hasOuterID(_ list: JSONRows.List, in text: [UInt8]) -> Bool {
+    /// The members that the list's first object has beside the member with its values, and not in it.
+    static func outerMembers(_ list: JSONRows.List, in text: [UInt8]) -> [String] {
         text.withUnsafeBytes { bytes in
-            var cursor: TextCursor = TextCursor(bytes)
+            var cursor = TextCursor(bytes)
             cursor.position = list.start - 1
-            let outer: [(name: String, value: TextCursor)] = cursor.firstObject?.members() ?? []
-            let inner: [String] = outer.first { $0.name == list.member }?.value.members().map(\.name) ?? []
-            return outer.contains { $0.name == "id" } && !inner.contains("id")
+            let outer = cursor.firstObject?.members() ?? []
+            let inner = outer.first { $0.name == list.member }?.value.members().map(\.name) ?? []
+            return outer.map(\.name).filter { !inner.contains($0) }
         }
     }
 
