@@ -27,7 +27,7 @@ import Testing
         try user.expect(user.run("agreement", "list")).output.split(separator: "\n").filter { $0.contains("tro-cap") }
     }
 
-    @Test func linksLeadToARequestALaterStartKeepsTheDecisionAndOwnDataIsRefused() throws {
+    @Test func linksLeadToARequestAndLaterStartsKeepTheDecisionAndOwnData() throws {
         let first: [String] = try links()
         let code: String = String(try #require(try agreements().first).prefix { $0 != " " })
         #expect(try page(first[0]).contains(code) && page(first[1]).contains("Cán bộ B"))
@@ -43,9 +43,9 @@ import Testing
         try user.expect(user.run("apply", "-f", file))
         try user.expect(user.run("stop", user.path))
 
-        let refused: CommandResult = try start()
-        #expect(refused.status == 1 && refused.errors.contains("your dataset rieng"), "\(refused.errors)")
-        #expect(user.children.isEmpty)
+        let again: CommandResult = try user.expect(start())
+        #expect(again.errors.contains("could get access to your dataset rieng"), "\(again.errors)")
+        #expect(try page(first[0] + "agreements").contains(code))
     }
 
     /// Another loopback address stands for that of a container.
@@ -74,5 +74,6 @@ import Testing
         try user.expect(user.run("stop", user.path))
         let refused: CommandResult = try start()
         #expect(refused.status == 1 && refused.errors.contains("your dataset shops"), "\(refused.errors)")
+        #expect(user.children.isEmpty)
     }
 }

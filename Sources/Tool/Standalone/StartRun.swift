@@ -105,7 +105,10 @@ final class StartRun {
     /// Starts the pages for stewards, if they are wanted. Returns the lines with their links.
     private func start(_ trial: StewardTrial?) async throws -> [Message] {
         guard let trial else { return [] }
-        if let refusal = try await supervisor.watching({ [cluster] in try await trial.refusal(cluster.storage) }) {
+        let refusal = try await supervisor.watching { [cluster, listensAll] in
+            try await trial.refusal(cluster.storage, isLocal: !listensAll)
+        }
+        if let refusal {
             // The command of a container stays as it is, while its volume gets the user's data.
             guard listensAll else { throw refusal }
             StandardStreams.warn("the pages for stewards do not run: \(refusal.message)")

@@ -39,13 +39,19 @@ struct StewardTrial: Sendable {
     }
 
     /// Why the trial must not run here: the repository has a dataset of the user's own.
-    func refusal(_ administration: Administration) async throws(CommandError) -> CommandError? {
+    ///
+    /// - Parameter isLocal: only this machine reaches the pages. A repository that began as a trial then gets a warning.
+    func refusal(_ administration: Administration, isLocal: Bool) async throws(CommandError) -> CommandError? {
         let issuers = try await administration.list(ListRequest(kind: "issuer"))
         let hasRun = issuers.contains { $0["code"]?.string == LinkSignOn.issuer }
         for dataset in try await administration.list(ListRequest(kind: "dataset")) {
             let code = dataset["code"]?.string ?? ""
             if hasRun, [ExampleRegister.code, ExampleRegister.codeList].contains(code) { continue }
             if await ExampleSharing(layout: layout).isUnused(dataset) { continue }
+            if hasRun, isLocal {
+                StandardStreams.warn("whoever has a link of this trial could get access to your dataset \(code)")
+                return nil
+            }
             return CommandError(
                 ErrorCode.refused.rawValue,
                 "--stewards adds an invented agency, which could get access to your dataset \(code)",
