@@ -152,7 +152,8 @@ let product: [Target] = [
         settings: unoptimizedInTests),
     module("Sources/Formats/Localization", uses: ["Core", "Resources"]),
     module(
-        "Sources/Formats/Tabular", uses: ["Wire", "Records", "Compression", "Cryptography", "JSON", "Core", "CExpat"]),
+        "Sources/Formats/Tabular",
+        uses: ["Wire", "Records", "Compression", "Cryptography", "JSON", "Core", "CXLSConverter", "CExpat"]),
 
     // Server: a node and its services.
     program("Sources/Server/khod", uses: ["Node", "NodeFiles", "Configuration", "Core", arguments]),
@@ -246,6 +247,7 @@ let product: [Target] = [
     module("Sources/Base/Threads", uses: ["Core", "CKhoPlatform"]),
     module("Sources/Base/Core", uses: ["CKhoPlatform"]),
     cModule("Sources/Base/Resources", exclude: ["administrative-units.csv", "ATTRIBUTION.md", "machine.sh", "vi.po"]),
+    cModule("Sources/Base/CXLSConverter", exclude: ["convert.py"]),
     cModule("Sources/Base/CKhoPlatform"),
     systemLibrary("Sources/Base/CEpoll"),
     systemLibrary("Sources/Base/CStatx"),

@@ -136,7 +136,7 @@ extension ProcessTests {
                     "semicolons, decimal comma, day before month (dates), times at +07:00 (zone)"
                 ),
                 ("excel-unicode-text.txt", nil), ("co-so.csv", ""), ("co-so.jsonl", ""), ("json-array.json", ""),
-                ("title-rows-above-the-header.csv", nil), ("workbook.xlsx", nil),
+                ("title-rows-above-the-header.csv", nil), ("workbook.xlsx", nil), ("workbook.xls", nil),
             ] as [(String, String?)])
         func aFileIsTakenAsItIs(_ file: String, _ assumed: String?) async throws {
             let http = try await ready()

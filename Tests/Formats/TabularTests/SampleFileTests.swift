@@ -75,7 +75,7 @@ import Testing
         ("true-false-in-capitals.csv", ""), ("dates-as-dd-mm-yyyy.csv", "day before month (--dates)"),
         ("times-with-offset-07.csv", ""), ("times-with-seven-places.csv", ""),
         ("whole-numbers-with-point-zero.csv", ""),
-        ("workbook.xlsx", "times at +07:00 (--zone)"),
+        ("workbook.xlsx", "times at +07:00 (--zone)"), ("workbook.xls", "times at +07:00 (--zone)"),
         (
             "excel-unicode-text.txt",
             "tabs, utf-16le, decimal comma, day before month (--dates), times at +07:00 (--zone)"

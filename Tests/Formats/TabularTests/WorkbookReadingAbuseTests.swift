@@ -146,7 +146,7 @@ import Testing
 
     @Test func filesThatAreNoSuchWorkbook() {
         let password = HandmadeContainer.refusal([0xD0, 0xCF, 0x11, 0xE0, 0xA1, 0xB1, 0x1A, 0xE1, 0, 0])
-        #expect(password?.message == "the workbook has a password, or is one of Excel 97")
+        #expect(password?.message.hasPrefix("the file has a password, is damaged") == true)
         var made = Made("")
         made["_rels/.rels"] = Made.relationships([("officeDocument", "xl/workbook.bin")])
         #expect(made.refusal()?.message == "this is a binary workbook (.xlsb)")

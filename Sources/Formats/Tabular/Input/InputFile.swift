@@ -1,5 +1,6 @@
 import Core
 import Glibc
+import Synchronization
 
 /// A file that is read more than once, and from any offset. Each read checks that it has not changed.
 package final class InputFile: Sendable {
@@ -7,6 +8,7 @@ package final class InputFile: Sendable {
     package let name: String
     package let size: Int
     private let contents: Contents
+    private let conversion: Mutex<Result<InputFile, FileRefusal>?> = Mutex(nil)
 
     private enum Contents {
         case memory([UInt8])
@@ -82,6 +84,15 @@ package final class InputFile: Sendable {
         }
         if let refusal { throw refusal }
         return bytes
+    }
+
+    /// This .xls as an .xlsx. An import opens a workbook several times, so the first outcome is kept.
+    func convertedFromXLS() throws(FileRefusal) -> InputFile {
+        try conversion.withLock { kept in
+            let outcome = kept ?? Result { () throws(FileRefusal) in try XLSConverter().converted(self) }
+            kept = outcome
+            return outcome
+        }.get()
     }
 
     private static func status(_ file: Int32) -> (isRegular: Bool, size: Int, modified: Int64)? {

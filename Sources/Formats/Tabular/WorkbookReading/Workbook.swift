@@ -5,7 +5,7 @@ package struct Sheet: Equatable, Sendable {
 }
 
 /// A workbook of Excel (.xlsx, ECMA-376), from whatever program. Its rows are streamed; of the rest it holds some 5 MB,
-/// and 4 bytes for each text that cells share.
+/// and 4 bytes for each text that cells share. `XLSConverter` converts an .xls first.
 package final class Workbook {
     /// The sheets, in the order in which people see them. Sheets of charts are left out.
     package let sheets: [Sheet]
@@ -21,12 +21,8 @@ package final class Workbook {
 
     /// - Parameter partBytesMax: less in tests.
     init(_ file: InputFile, partBytesMax: Int) throws(FileRefusal) {
-        let head = try file.bytes(at: 0, count: 8)
-        guard head != [0xD0, 0xCF, 0x11, 0xE0, 0xA1, 0xB1, 0x1A, 0xE1] else {
-            throw FileRefusal(
-                "the workbook has a password, or is one of Excel 97", remedy: "save it as .xlsx without a password")
-        }
-        container = try ZIPContainer(file)
+        let isXLS = XLSConverter.recognises(try file.bytes(at: 0, count: 4))
+        container = try ZIPContainer(isXLS ? file.convertedFromXLS() : file)
         index = try WorkbookIndex(container, bytesMax: partBytesMax)
         sheets = index.sheets.map(\.sheet)
         bytesMax = partBytesMax
