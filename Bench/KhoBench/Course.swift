@@ -59,7 +59,8 @@ import Synchronization
         try await sleep(until: begin.nanoseconds + UInt64(seconds * 1e9))
         usage = meter.usage
         localSeconds = usage?.processorSeconds
-        let after = EnvironmentProbe.processorSeconds, lastReadings = target.nodeReadings()
+        let after = EnvironmentProbe.processorSeconds
+        let lastReadings = target.nodeReadings()
         if usage == nil { usage = ProcessUsage(from: readings, to: lastReadings) }
         usage?.countDroppedFrames(from: readings, to: lastReadings)
         (busySeconds, stolenSeconds) = (after.busy - before.busy, after.stolen - before.stolen)

@@ -15,6 +15,10 @@ enum Destination {
         guard replaces || !isTaken else {
             throw BenchError("\(folder) holds a measurement, which would be lost", remedy: "give --out a new folder")
         }
+        guard isTaken || !FileManager.default.fileExists(atPath: "\(folder)/\(ReportWriter.file)") else {
+            throw BenchError(
+                "\(folder) has a \(ReportWriter.file), which would be lost", remedy: "give --out a new folder")
+        }
         try WholeFiles.probe(folder)
         if isTaken { Output.say("\(folder) holds an earlier result, which this one replaces") }
     }

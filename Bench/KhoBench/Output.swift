@@ -50,13 +50,14 @@ enum Output {
             + (result.failures ?? []).map { "    errors: \(Numbers.whole($0.count)) × \($0.error) at \($0.endpoint)" }
     }
 
-    /// One line for a run, with the latencies of its first kind of operation.
+    /// One line for a run, with the percentiles of its first kind of operation, and the longest time of any kind.
     static func line(_ result: RunResult, shape: String) -> String {
         let rate = result.own.reduce(0) { $0 + $1.perSecond }
         let latencies = result.own.first.map { $0.response ?? $0.service }
         var text =
             "\(padded(result.target.name, 14)) \(padded(result.workload.name, 23)) \(padded(shape, 9)) \(padded(grouped(rate), 9, right: true))/s"
-        text += times(p50: latencies?.p50, p99: latencies?.p99, max: latencies?.max)
+        let longest = result.own.compactMap { ($0.response ?? $0.service).max }.max()
+        text += times(p50: latencies?.p50, p99: latencies?.p99, max: longest)
         if let nanoseconds = result.processorNanoseconds {
             text += String(format: "  %.1f µs processor", nanoseconds / 1_000)
         }

@@ -12,6 +12,9 @@ package struct NodeReading: Sendable, Equatable {
     package var readMode: String?
     /// `kho_dropped_frames_total`, which only query nodes have.
     package var droppedFrames: UInt64?
+    /// The requests that it has answered, of all clients.
+    package var requests: UInt64 = 0
+    package var isLeader: Bool = false
 
     fileprivate var time: ProcessTime { ProcessTime(name: name, seconds: processorSeconds, threads: threadSeconds) }
 
@@ -33,6 +36,7 @@ extension ProcessUsage {
             processorSeconds: seconds.reduce(0, +), residentBytes: after.reduce(0) { $0 + $1.residentBytes },
             byProcess: zip(after, seconds).map { "\($0.name): \(($1 * 100).rounded() / 100) s" },
             processes: zip(before, after).map { $1.time.since($0.time) })
+        servedRequests = zip(before, after).reduce(0) { $0 + $1.1.requests - min($1.0.requests, $1.1.requests) }
     }
 
     /// Sets `droppedFrames` to the increase between two readings, unless a node is missing or has restarted.

@@ -30,7 +30,8 @@ package struct ProcessMeter: Sendable {
         var usage = ProcessUsage(processorSeconds: 0, residentBytes: 0, anonymousBytes: 0, byProcess: [], anonymousBytesByProcess: [:], processes: [])
         for (subject, before) in zip(subjects, before) {
             // One that was started again meanwhile begins at nothing.
-            let time = Self.time(subject, family).since(before), seconds = time.seconds
+            let time = Self.time(subject, family).since(before)
+            let seconds = time.seconds
             usage.processes?.append(time)
             let (resident, anonymous) = Self.memory(subject.pid, family)
             usage.processorSeconds += seconds
@@ -81,10 +82,12 @@ package struct ProcessMeter: Sendable {
         var seen: Set<Substring> = []
         for id in (try? FileManager.default.contentsOfDirectory(atPath: tasks)) ?? [] {
             // A thread starts with its creator's name. The oldest of a name is listed first, and is the real one.
-            guard let (name, fields) = stat(in: "\(tasks)/\(id)"), fields.count > 12, seen.insert(name).inserted,
-                let thread = name.hasPrefix(ProcessTime.loops) ? ProcessTime.loops : ProcessTime.serialThreads.first(where: { $0 == name })
-            else { continue }
-            time.threads[thread, default: 0] += fields[11...12].reduce(0) { $0 + (Double($1) ?? 0) } / Double(sysconf(Int32(_SC_CLK_TCK)))
+            guard let (name, fields) = stat(in: "\(tasks)/\(id)"), fields.count > 12, seen.insert(name).inserted else { continue }
+            let thread = name.hasPrefix(ProcessTime.loops) ? ProcessTime.loops : String(name)
+            guard thread == ProcessTime.loops || ProcessTime.serialThreads.contains(thread) else { continue }
+            let userTicks = Double(fields[11]) ?? 0
+            let systemTicks = Double(fields[12]) ?? 0
+            time.threads[thread, default: 0] += (userTicks + systemTicks) / Double(sysconf(Int32(_SC_CLK_TCK)))
         }
         return time
     }

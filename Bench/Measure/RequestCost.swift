@@ -20,15 +20,19 @@ package struct RequestCost: Codable, Sendable, Equatable {
     /// The threads of `ProcessTime.serialThreads` that worked, as `query kho-disclosures`. The dearest is first.
     package var serialThreads: [Share] = []
     /// A projection for one query node with `projectedProcessors`; the lowest bound is first and is its capacity.
-    /// Empty unless the threads are known and the load was closed with `inFlightMin` requests or more.
+    /// Empty if the threads are unknown, or there is an `obstacle`.
     package var projection: [Bound] = []
+    /// Why this run's processor time does not tell the capacity, in words.
+    package var obstacle: String?
     /// Answers that were read and logged ahead of the read barrier and then discarded, for each 1,000 requests.
     package var droppedFramesPerThousand: Double?
 
     /// The size of the query node that `projection` is for.
     package static let projectedProcessors: Int = 8
     /// With fewer requests in flight, few share a barrier or a sync, and each costs far more than at capacity.
-    package static let inFlightMin: Int = 64
+    private static let inFlightMin: Int = 64
+    /// The kernel counts processor time in steps of 10 ms, and the nodes are read one after the other.
+    private static let secondsMin: Double = 3
     private static let queryRole: String = "query"
 
     /// Returns nil if the run's processor time for a request is unknown.
@@ -51,10 +55,26 @@ package struct RequestCost: Codable, Sendable, Equatable {
         let loops = processes.filter { $0.role == Self.queryRole }.compactMap { $0.threads[ProcessTime.loops] }
         loopNanoseconds = loops.isEmpty ? nil : nanoseconds(loops.reduce(0, +))
         droppedFramesPerThousand = run.usage?.droppedFrames.map { Double($0) * 1_000 / requests }
-        if run.load.model == .closed, Double(run.load.connections) * Double(run.load.depth) >= Double(Self.inFlightMin)
-        {
+        guard loopNanoseconds != nil else { return }
+        obstacle = Self.obstacle(in: run)
+        if obstacle == nil {
             projection = bounds(processors: Self.projectedProcessors, connections: run.load.connections)
         }
+    }
+
+    private static func obstacle(in run: RunResult) -> String? {
+        let inFlight = Double(run.load.connections) * Double(run.load.depth)
+        guard run.load.model == .closed, inFlight >= Double(inFlightMin) else {
+            return "it needs a closed load with at least \(inFlightMin) requests in flight, such as --shape 16x16"
+        }
+        guard run.seconds.measure >= secondsMin else { return "it needs a run of \(Int(secondsMin)) seconds or more" }
+        let failed = run.operations.reduce(0.0) { $0 + Double($1.errors) }
+        let sent = run.operations.reduce(0.0) { $0 + Double($1.count) * ($1.kind == "read-modify-write" ? 2 : 1) }
+        guard failed * 100 <= sent else { return "more than 1% of the requests failed" }
+        guard Double(run.usage?.servedRequests ?? 0) <= sent * 1.25 else {
+            return "the nodes answered many more requests than this run sent; stop other clients, or merge the runs"
+        }
+        return nil
     }
 
     /// What bounds a query node of this size, the lowest rate first. Empty if its threads are unknown.

@@ -320,6 +320,8 @@ package struct ProcessUsage: Codable, Sendable, Equatable {
     package var processes: [ProcessTime]?
     /// The increase of the query nodes' `kho_dropped_frames_total`; absent if it was not read.
     package var droppedFrames: UInt64?
+    /// The requests that a running cluster's nodes answered meanwhile, of all clients; absent if it was not read.
+    package var servedRequests: UInt64?
 }
 
 package struct CheckResult: Codable, Sendable, Equatable {

@@ -52,7 +52,8 @@ final class KhoTarget: Target {
         folder = try TemporaryFolder(prefix: "kho-bench")
         cluster = LocalCluster(name: "bench", folder: folder.path, programs: programs)
         cluster.extraConfiguration = Self.configuration
-        let ports = Dictionary(uniqueKeysWithValues: zip((storageNodes + 1)..., HeldPort.forGood(queryNodes)).map { ("n\($0)", $1) })
+        let queryNames = (0..<queryNodes).map { "n\(storageNodes + 1 + $0)" }
+        let ports = Dictionary(uniqueKeysWithValues: zip(queryNames, HeldPort.forGood(queryNodes)))
         cluster.placement = { .init(metricsPort: ports[$0]) }
     }
 

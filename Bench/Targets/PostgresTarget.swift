@@ -84,11 +84,14 @@ final class PostgresTarget: Target {
 
     /// Copies the primary, and makes each commit wait until the copy has synced it. The standby shows the server's certificate.
     private func startStandby() async throws {
-        let home = folder.path + "/standby", log = folder.path + "/standby.log", ownPort = HeldPort.forGood(1)[0]
+        let home = folder.path + "/standby"
+        let log = folder.path + "/standby.log"
+        let ownPort = HeldPort.forGood(1)[0]
         try Files.makeFolder(home)
         try own(home)
         chmod(home, 0o700)
-        let primary = "host=127.0.0.1 port=\(port.number) user=postgres sslmode=verify-ca sslrootcert=\(data)/ca.crt sslcert=\(data)/server.crt sslkey=\(data)/server.key"
+        let primary = "host=127.0.0.1 port=\(port.number) user=postgres sslmode=verify-ca "
+            + "sslrootcert=\(data)/ca.crt sslcert=\(data)/server.crt sslkey=\(data)/server.key"
         try run(Self.find("pg_basebackup"), ["-d", primary, "-D", home, "-R", "-C", "-S", "standby", "-c", "fast", "--no-sync"])
         let command = asServer(server, ["-D", home, "-p", "\(ownPort)"])
         standby = try ChildProcess(command[0], Array(command.dropFirst()), output: log, errors: log)
@@ -104,7 +107,9 @@ final class PostgresTarget: Target {
         let end = MonotonicTime.now().adding(milliseconds: 600_000)
         let question = "SELECT 'level' FROM pg_stat_replication WHERE sync_state = 'sync' AND replay_lsn >= pg_current_wal_flush_lsn();"
         while try !query(question, database: Self.database, user: "postgres").output.contains("level") {
-            guard standby?.isRunning == true, MonotonicTime.now() < end else { throw BenchError("\(name): the standby has stopped, or did not catch up in 10 minutes") }
+            guard standby?.isRunning == true, MonotonicTime.now() < end else {
+                throw BenchError("\(name): the standby has stopped, or did not catch up in 10 minutes")
+            }
             try await Task.sleep(for: .milliseconds(100))
         }
     }

@@ -50,7 +50,8 @@ struct PrepareCommand: ParsableCommand {
             An administrator of the cluster reads them and runs, with the directory of ca.key:
               sh \(ClusterAccess.quoted(script)) certificates
             That adds certificates to the folder. Then load records, with your query nodes:
-              kho-bench load --endpoints q1:7400,q2:7400 --certificates \(ClusterAccess.quoted(out))
+              kho-bench load --endpoints q1:7400,q2:7400 --certificates \(ClusterAccess.quoted(out))\
+            \(province ? " --workload province" : "")
             """)
     }
 }

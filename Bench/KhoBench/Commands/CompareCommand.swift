@@ -37,7 +37,8 @@ struct CompareCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard (1...100).contains(rounds) else { throw ValidationError("--rounds is from 1 to 100, not \(rounds)") }
-        if let only, !table || !only.split(separator: ",", omittingEmptySubsequences: false).allSatisfy({ name in ComparisonPlan.table.lines.contains { $0.workload == name } }) {
+        let chosen = only?.split(separator: ",", omittingEmptySubsequences: false).map(String.init)
+        if let chosen, !table || !Set(chosen).isSubset(of: ComparisonPlan.table.lines.map(\.workload)) {
             throw ValidationError("--only needs --table and one of its workloads, as in --table --only logged-lookup")
         }
         guard open.connections == nil || !table && shapes.contains("open-") else {

@@ -29,6 +29,7 @@ struct MergeCommand: ParsableCommand {
         Output.say(
             Output.line(result, shape: Shape(result.load).name) + "  \(result.generators?.count ?? 0) generators")
         Output.remarks(result)
+        for line in result.cost?.lines ?? [] { Output.say("    \(line)") }
         try Destination.write(result, histograms: histograms, to: folder)
         try ReportWriter.write(for: folder)
         Output.say("written to \(folder); read \(folder)/report.html")

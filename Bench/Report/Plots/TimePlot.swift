@@ -70,7 +70,9 @@ struct TimePlot {
         result += frame.nameAbove("\(latencyName), logarithmic")
         // Below 1,000 answers a second there is no p99, and only the longest time shows a stall.
         let longest = Series(name: "longest", position: latency.p99.position)
-        let lines: [(Series, KeyPath<SeriesPoint, UInt64?>, String)] = [(longest, \.longest, "line tail"), (latency.p99, \.p99, "line"), (latency.p50, \.p50, "line thin")]
+        let lines: [(Series, KeyPath<SeriesPoint, UInt64?>, String)] = [
+            (longest, \.longest, "line tail"), (latency.p99, \.p99, "line"), (latency.p50, \.p50, "line thin"),
+        ]
         for (series, member, classes) in lines {
             // A second in which too few answers came parts the line.
             for stretch in points.split(whereSeparator: { $0[keyPath: member] == nil }) {

@@ -12,7 +12,8 @@ enum CostView {
         table.groupStarts = [cost.roles.count]
         let dropped: HTML = cost.droppedWords.map { "<p>\($0).</p>" } ?? ""
         guard let projection = cost.projectionWords else {
-            return table.markup + dropped + (cost.loopNanoseconds == nil ? "" : unprojected)
+            let reason: HTML = cost.obstacle.map { "<p>There is no projection of capacity: \($0).</p>" } ?? ""
+            return table.markup + dropped + reason
         }
         var bounds = Table(columns: [.words("resource"), .figures("full at, requests a second")])
         bounds.rows = cost.projection.map { ["\($0.name)", "\($0.rate)"] }
@@ -44,10 +45,6 @@ enum CostView {
         return table.rows.isEmpty ? "" : table.markup + model
     }
 
-    private static let unprojected: HTML = """
-        <p>A projection of capacity needs a closed load with at least \(RequestCost.inFlightMin) requests in flight, \
-        such as <code>--shape 16x16</code>.</p>
-        """
     private static let model: HTML = """
         <p>A projection is computed, not measured. Capacity is the least of: the query node’s processors ÷ its time \
         for a request, the connections ÷ the loops’ time, and 1 ÷ the time of each serial thread. It assumes \
@@ -90,5 +87,6 @@ extension RequestCost {
     /// The same facts as lines for a terminal.
     package var lines: [String] {
         ["processor time of a request: \(shareWords)"] + (projectionWords.map { ["projection: \($0)"] } ?? [])
+            + (obstacle.map { ["no projection: \($0)"] } ?? [])
     }
 }

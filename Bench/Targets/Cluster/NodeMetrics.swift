@@ -22,7 +22,7 @@ struct NodeMetrics {
             guard page.status == 0 else {
                 throw BenchError(
                     "\(url): \(page.errors.split(separator: "\n").first ?? "no answer")",
-                    remedy: "a node serves other machines only at its [listen] metrics; or leave out --metrics")
+                    remedy: "check that the node runs, and has [listen] metrics; or leave it out of --metrics")
             }
             let reading = try reading(of: page.output, at: url)
             guard !readings.contains(where: { $0.name == reading.name }) else {
@@ -62,6 +62,10 @@ struct NodeMetrics {
         }
         reading.readMode = Workload.Reads.allCases.map(\.rawValue).first { value("kho_read_mode{mode=\"\($0)\"}") == 1 }
         reading.droppedFrames = value("kho_dropped_frames_total").map { UInt64($0) }
+        reading.requests = ["read", "scan", "write"].reduce(0) { sum, kind in
+            sum + UInt64(value("kho_request_seconds_count{kind=\"\(kind)\"}") ?? 0)
+        }
+        reading.isLeader = value("kho_leader") == 1
         return reading
     }
 }

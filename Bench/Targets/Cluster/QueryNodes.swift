@@ -52,8 +52,8 @@ struct QueryNodes {
         guard !metered.isEmpty else { return [] }
         if lacksUsage { return ["no processor time: a node's metrics did not answer, or it restarted"] }
         let missing = Set(nodes.map { "query \($0.welcome.node)" }).subtracting(metered.map(\.name))
-        return missing.sorted().map {
-            "--metrics lacks \($0): the processor time is too low, and a projection too high"
+        return (missing.sorted() + (metered.contains(where: \.isLeader) ? [] : ["the leader"])).map {
+            "--metrics lacks \($0): the processor time is too low, and a projection may be too high"
         }
     }
 

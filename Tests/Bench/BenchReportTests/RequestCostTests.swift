@@ -41,6 +41,18 @@ import Testing
         #expect(bounds?.first == RequestCost.Bound(name: name, perSecond: perSecond))
     }
 
+    @Test func aRunThatMisleadsGivesAReasonAndNoProjection() {
+        let changes: [(reason: String, change: (inout RunResult) -> Void)] = [
+            ("3 seconds", { $0.seconds.measure = 0.1 }), ("failed", { $0.operations[0].errors = 20_000 }),
+            ("other clients", { $0.usage?.servedRequests = 2_000_000 }),
+        ]
+        for (reason, change) in changes {
+            var run = run()
+            change(&run)
+            #expect(RequestCost(run)?.projection == [] && RequestCost(run)?.lines.last?.contains(reason) == true)
+        }
+    }
+
     @Test func aReportCallsItAProjectionAndMakesNoneFromALightLoad() {
         let html = RunReport.html(of: run())
         #expect(html.contains("<b>Projection:</b> a query node of 8 processors should serve 100,000 requests a second"))
