@@ -37,7 +37,7 @@ import Records
     private var months: KeyValuePairs<String, @Director () async throws -> Void> {
         [
             "January": addStandby, "February": requestAndApprove, "March": beginArchive, "April": upgradePrograms,
-            "May": raiseLevel, "June": importTheRest, "July": buildIndexes, "August": importWronglyAndErase,
+            "May": raiseLevel, "June": renewAndImport, "July": buildIndexes, "August": importWronglyAndErase,
             "September": undoAndRefresh, "October": pauseAndRewrite, "November": failOver, "December": endTheYear,
         ]
     }
@@ -134,7 +134,8 @@ import Records
         }
     }
 
-    private func importTheRest() async throws {
+    private func renewAndImport() async throws {
+        checks.append(try await Renewal(site: site, load: load).play(faults))
         let records = load.citizens.numbered(load.citizens.records.count / 2..<realCitizens)
         try await faults.strike(.kill(.leader), .fullDisk(.query), when: countLeaves(load.citizens.records.count / 2)) {
             [self] in
@@ -252,14 +253,14 @@ import Records
         try await load.reader.takeCensus()
     }
 
-    /// The pause outlasts a restart of all nodes, and a clock that is past its end.
+    /// The pause outlasts a restart of all nodes without name servers, and a clock that is past its end.
     private func pauseAndRewrite() async throws {
         let grants: [String: Grant?] = writer.history.grants.filter { $0.key != "owner" }.mapValues(\.last)
         let (pause, end) = ("dataset pause \(Citizens.code)", TimestampText.write(WallClock.now() + 3_600_000))
         try await writer.expect(grants: grants.mapValues { _ in nil }) {
             try await site.kho(pause + " --urgent --reason maintenance --until", end, as: "office")
         }
-        try await faults.strike(.kill(.all), during: load.waitForEveryClient)
+        try await faults.strike(.deadNameServer, .kill(.all), during: load.waitForEveryClient)
         try await faults.strike(.clock(.query), .slowLinks(.leader), during: load.waitForEveryClient)
         try await writer.expect(grants: grants) { try await site.kho(pause + " --cancel", as: "office") }
 

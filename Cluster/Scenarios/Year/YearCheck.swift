@@ -116,7 +116,8 @@ package struct YearCheck {
         let rights: Set<String> = Set(grants(of: caller, at: reading.indexes).compactMap { $0?.agreement })
         let (key, person): (String, String) = (Citizens.key(row.number), Citizens.person(row.number))
         return (logs.lines[row.disclosure] ?? []).contains { line in
-            line.keys[key] == person && line.texts("right") == rights
+            // During a renewal, either agreement may have given the right.
+            line.keys[key] == person && line.texts("right").count == 1 && line.texts("right").isSubset(of: rights)
                 && line.texts("fields") == Set(Province.personalFields.filter { row.values[$0] != nil })
                 && facts.allSatisfy { line.object[$0.key]?.string ?? "" == $0.value }
         }

@@ -22,6 +22,8 @@ enum YearFault: Sendable {
     case slowDisk(Victim, milliseconds: Int = 300)
     /// The links to all other nodes have this delay for the whole act.
     case slowLinks(Victim, milliseconds: Int = 150)
+    /// No node's lookup of its peers' host names is answered for the whole act. It needs `proxy` too.
+    case deadNameServer
 
     var isSlowness: Bool { kind == .slowDisk || kind == .slow }
     var lastsForTheAct: Bool { kind == .clock || isSlowness }
@@ -32,7 +34,7 @@ enum YearFault: Sendable {
         case .fullDisk, .fullLogDisk: .diskFull
         case .clock: .clock
         case .slowDisk: .slowDisk
-        case .slowLinks: .slow
+        case .slowLinks, .deadNameServer: .slow
         }
     }
 
@@ -41,6 +43,7 @@ enum YearFault: Sendable {
         case .kill(let victim), .fullDisk(let victim), .clock(let victim, _): victim
         case .slowDisk(let victim, _), .slowLinks(let victim, _): victim
         case .fullLogDisk: .query
+        case .deadNameServer: .all
         }
     }
 }
@@ -91,7 +94,10 @@ enum YearFault: Sendable {
         // Nothing goes on after a failure.
         for task in tasks { _ = await task.result }
         for task in tasks { try await task.value }
-        for disk in stage.slowDisks.values { try disk.set(milliseconds: 0) }
+        for disk in stage.slowDisks.values {
+            try disk.set(milliseconds: 0)
+            try disk.setNameServer(isDead: false)
+        }
         try stage.network?.set([:])
         for (fault, names) in planned where fault.kind == .clock {
             try await site.wait(for: "the alarm CLOCK", on: names) { $0.alarms.contains("CLOCK") }
@@ -137,6 +143,7 @@ enum YearFault: Sendable {
         case .slowLinks(_, let milliseconds):
             let slow = LinkCondition(delayMilliseconds: milliseconds)
             try stage.network?.set(Partition.isolate(names[0], of: stage.members).reduce(into: [:]) { $0[$1] = slow })
+        case .deadNameServer: for name in names { try stage.slowDisks[name]?.setNameServer(isDead: true) }
         case .kill:
             trouble.kill(names)
             try await Task.sleep(for: .milliseconds(trouble.random.next() % 1_000))

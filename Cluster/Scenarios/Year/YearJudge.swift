@@ -7,7 +7,7 @@ import Records
 extension Run {
     func runYear(_ year: Scenario.Year) async throws -> Verdict {
         guard release != nil || !year.needsRelease else {
-            throw ScenarioFailure("it needs --release with a folder that has kho and khod of release 0.6.0 (74a621c8)")
+            throw ScenarioFailure("it needs --release with a folder that has kho and khod of release 0.7.0 (ef35323e)")
         }
         let (site, began): (YearSite, Int64) = (try YearSite(self), WallClock.now())
         defer { site.stage.tearDown() }
@@ -120,7 +120,8 @@ extension Run {
         let days: Int =
             Int(LocalDay(at: end).rawValue - LocalDay(at: start).rawValue) + 1
             - max(0, site.skippedMilliseconds / 86_400_000 - 1)
-        let history: YearHistory = load.writer.history, check: YearCheck = .init(history, logs: try await logs())
+        let logs: DisclosureCheck = try await site.stage.disclosureLogs(in: "log-disk/log")
+        let history: YearHistory = load.writer.history, check: YearCheck = .init(history, logs: logs)
         let answers: [Reading] = history.readings.filter { $0.kind != .copy }
         let counts: [String] = [
             answers.count, load.writer.updates, history.readings.count - answers.count,
@@ -142,24 +143,6 @@ extension Run {
                     + (refusals > 0 ? [] : ["this proves nothing"])),
             .init(claim: "the readers have been through enough to be judged", violations: check.shortfalls),
         ]
-    }
-
-    /// Reads the logs of both sites, without the product's readers.
-    private func logs() async throws -> DisclosureCheck {
-        var check: DisclosureCheck = .init()
-        // A file that is being compressed exists in both forms. The kill of the main site may have torn a last line.
-        let script: String = """
-            for file in $(cd "$0" && ls | sed -n 's/[.]jsonl\\([.]gz\\)\\?$/.jsonl/p' | uniq); do
-                cat "$0/$file" || zcat "$0/$file.gz"
-            done
-            """
-        for node in site.stage.cluster.queryNodes {
-            let arguments: [String] = ["-c", script, node.folder + "/log-disk/log"]
-            var text: [UInt8] = Array(try await site.stage.run("/bin/sh", arguments, seconds: 600).output.utf8)
-            while let last = text.last, last != UInt8(ascii: "\n") { text.removeLast() }
-            check.add(text, of: node.name)
-        }
-        return check
     }
 
     func processes() -> [Verdict.Check] {
