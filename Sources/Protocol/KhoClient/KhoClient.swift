@@ -42,7 +42,11 @@ public final class KhoClient: Sendable {
     public init(endpoints: [String], tls: KhoTLS, settings: KhoSettings = KhoSettings()) throws(KhoError) {
         self.settings = settings
         let one = try Connector(endpoints: endpoints, port: .client, tls: tls, settings: settings)
-        requester = Requester(connectors: settings.connectsPerLoop ? MultiThreadedEventLoopGroup.singleton.makeIterator().map(one.bound) : [one])
+        if settings.connectsPerLoop {
+            requester = Requester(connectors: MultiThreadedEventLoopGroup.singleton.makeIterator().map(one.bound))
+        } else {
+            requester = Requester(connectors: [one])
+        }
         session = WriteSession()
         sessions = WriteSessions()
         keptDescriptions = Descriptions()
@@ -60,7 +64,10 @@ public final class KhoClient: Sendable {
 
     /// Ends the connection. Calls under way fail with `closed`, `unreachable` or, writes, `outcomeUnknown`. Of a client that `as` has made
     /// it ends nothing: the connection belongs to the client that was connected.
-    public func close() { for connector in requester.connectors where !isSharing { connector.close() } }
+    public func close() {
+        guard !isSharing else { return }
+        for connector in requester.connectors { connector.close() }
+    }
 
     /// Who the cluster takes this client for (`role/agency/system`), and which node it is connected to; connects if need be.
     public func identity() async throws(KhoError) -> KhoIdentity {
@@ -80,8 +87,13 @@ public final class KhoClient: Sendable {
         for connector in requester.connectors { connector.changeAction.withLock { $0 = action } }
     }
 
-    /// The name of the node that is in use, or was last; empty before the first connection.
-    package var node: String { connector.node.isEmpty ? requester.connectors.lazy.map(\.node).first { !$0.isEmpty } ?? "" : connector.node }
+    /// The name of the node that is in use, or was last; empty before the first connection. A loop that has not
+    /// connected yet names the node of another loop.
+    package var node: String {
+        let own = connector.node
+        guard own.isEmpty else { return own }
+        return requester.connectors.lazy.map(\.node).first { !$0.isEmpty } ?? ""
+    }
 
     /// A sentence for each host name whose lookup is slow or has failed.
     package var lookupTroubles: [String] { connector.lookupTroubles.map(\.text) }

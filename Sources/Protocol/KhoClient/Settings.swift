@@ -1,6 +1,5 @@
 import Core
 import NIOCore
-import Synchronization
 import Transport
 
 /// Where the client's TLS identity stands: paths of PEM files.
@@ -42,6 +41,8 @@ public struct KhoSettings: Sendable, Equatable {
     /// Whether this client also uses the query nodes that a node names, after the endpoints that it was given.
     public var learnsNodes: Bool = false
     /// Whether each event loop of the process has a connection of its own, made with the first call on that loop.
+    /// Calls from other threads use the first connection. All share the write sessions and the known nodes, and a loop
+    /// that connects prefers the cluster that any loop has reached last.
     package var connectsPerLoop: Bool = false
 
     public init(
@@ -69,9 +70,6 @@ extension Duration {
 extension MonotonicTime {
     static func after(_ duration: Duration) -> MonotonicTime { .now().adding(milliseconds: min(duration.milliseconds, 1 << 40)) }
 }
-
-/// The query nodes that a node has named last.
-final class LearntNodes: Sendable { let endpoints: Mutex<[Endpoint]> = Mutex([]) }
 
 /// What every connection of a client has in common.
 struct Dialling: Sendable {

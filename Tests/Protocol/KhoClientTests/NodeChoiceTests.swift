@@ -96,6 +96,20 @@ extension ClientTests {
             await end(client, other)
         }
 
+        /// An old site returns, and is not fenced yet. One loop has left it, and another then makes its first call.
+        @Test func aLoopPrefersTheClusterThatAnotherLoopHasReached() async throws {
+            let (old, new) = (try await node("old", cluster: 3), try await node("new"))
+            let client = try client(old, new, settings: patient)
+            let loop = MultiThreadedEventLoopGroup.singleton.next()
+            let (busy, idle) = (client.connector.bound(to: loop), client.connector.bound(to: loop))
+            defer { for connector in [busy, idle] { connector.close() } }
+            let deadline = client.deadline(nil)
+            busy.leave(try await busy.connection(by: deadline))
+            #expect(try await busy.connection(by: deadline).endpoint.port == new.port)
+            #expect(try await idle.connection(by: deadline).endpoint.port == new.port)
+            await end(client, old, new)
+        }
+
         @Test func aCallIsCancelledWhileItWaitsForAGreeting() async throws {
             let mute = try await ScriptedNode.start(.init(greets: false))
             let client = try client(mute, settings: KhoSettings(deadline: .seconds(30), connectTimeout: .seconds(60)))

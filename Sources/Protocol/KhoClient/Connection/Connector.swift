@@ -180,9 +180,9 @@ final class Connector: Sendable {
     /// Takes note of what the connection in use has said.
     private func adopt(_ connection: Connection) {
         let welcome = connection.welcome
+        dialling.learnt.note(welcome, learnsNodes: dialling.settings.learnsNodes)
         let before = state.withLock { state in
-            if dialling.settings.learnsNodes, !welcome.queryNodes.isEmpty { dialling.learnt.endpoints.withLock { $0 = welcome.queryNodes.compactMap { Endpoint($0) } } }
-            state.choice.learn(dialling.learnt.endpoints.withLock { $0 })
+            state.choice.learn(dialling.learnt.endpoints)
             return exchange(&state.node, with: welcome.node)
         }
         guard !before.isEmpty, before != welcome.node else { return }
@@ -269,7 +269,7 @@ final class Connector: Sendable {
     }
 
     private func tryEveryEndpoint(by deadline: MonotonicTime) async {
-        state.withLock { $0.choice.learn(dialling.learnt.endpoints.withLock { $0 }) }
+        state.withLock { $0.choice.learn(dialling.learnt.endpoints) }
         let mayMove = mayMove
         var passes = state.withLock { state -> [(endpoints: [Endpoint], cluster: ClusterID?)] in
             let now = MonotonicTime.now()
@@ -277,10 +277,11 @@ final class Connector: Sendable {
             if let last { state.choice.failed(last.endpoint, at: now) }
             let choice = state.choice
             let order = choice.order(at: now)
-            guard let last, mayMove else { return [(order, nil)] }
+            // A connector that has never connected follows the client's others: an old site may not be fenced yet.
+            guard mayMove, last != nil || state.node.isEmpty, let cluster = dialling.learnt.cluster else { return [(order, nil)] }
             // Nodes of the same cluster come first, unless they have failed. One that sent the client away still works.
-            let wasSentAway = last.liveness.wasSentAway.load(ordering: .relaxed)
-            return [(order.filter { wasSentAway || !choice.hasFailed($0, at: now) }, last.welcome.clusterID), (order, nil)]
+            let wasSentAway = last?.liveness.wasSentAway.load(ordering: .relaxed) ?? false
+            return [(order.filter { wasSentAway || !choice.hasFailed($0, at: now) }, cluster), (order, nil)]
         }
         var round = FailedRound()
         identity.reload()
@@ -301,11 +302,11 @@ final class Connector: Sendable {
                 connection.close()
                 passes[0].endpoints.removeAll { $0 == connection.endpoint }
                 continue
-                }
-                adopt(connection)
-                publish(.success(connection))
-                if self.mayMove, connection.welcome.isImpaired { await move(from: connection) }
-                return
+            }
+            adopt(connection)
+            publish(.success(connection))
+            if self.mayMove, connection.welcome.isImpaired { await move(from: connection) }
+            return
         }
         let error = round.error(on: dialling.port, fault: identity.fault)
         if case .node = error {

@@ -131,7 +131,9 @@ final class Requester: Sendable {
     }
 
     /// A scan may go on in another task than it began in, so the connection can be any connector's.
-    private func leave(_ connection: Connection) { for connector in connectors { connector.leave(connection) } }
+    private func leave(_ connection: Connection) {
+        for connector in connectors { connector.leave(connection) }
+    }
 
     /// Notes that the request may have been carried out; throws if it must not be sent again then.
     private func uncertain(_ wasSent: Bool, _ attempt: inout Attempt) throws(KhoError) {
