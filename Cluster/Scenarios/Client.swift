@@ -91,6 +91,9 @@ package struct Client: Sendable {
         let key = traffic.keys.key(Int(random.next() % UInt64(traffic.scenario.keys)))
         switch kind {
         case .read:
+            if traffic.register.isPersonal, let found = seen[key], random.next() % 8 == 0 {
+                return await lookUp(key, by: found.value)
+            }
             // Now and then a record that must be there.
             if random.next() % 8 == 0, let written = traffic.someWritten(&random) { await read(written.key) } else { await read(key) }
         case .stale: await read(key, stale: Self.staleMilliseconds)
@@ -120,10 +123,31 @@ package struct Client: Sendable {
                     return traffic.observations.end(note, .refused)
                 }
                 found = Call.Found(value: value, modifiedAt: modified.rawValue)
+                traffic.observations.show(key, of: traffic.register, reply.info)
             }
             traffic.observations.end(note, .read(found, index: reply.info.appliedIndex.rawValue), age: reply.info.stalenessMilliseconds)
             if stale == nil { seen[key] = found }
             if seen.count > 10_000 { seen = [:] }
+        } catch { end([note], error, key) }
+    }
+
+    /// Reads a key through the index, by a number that it had. An empty answer tells no value, so it counts as refused.
+    private func lookUp(_ key: String, by number: Int64) async {
+        let (register, observations) = (traffic.register, traffic.observations)
+        let note = observations.begin(client: self.number, key, .read)
+        var records = kho.scan(register.dataset, Selection(filter: "number = \(number)"), limit: 1).makeAsyncIterator()
+        do throws(KhoError) {
+            guard let record = try await records.next() else {
+                observations.refused("overwritten before its lookup")
+                return observations.end(note, .refused)
+            }
+            guard register.value(of: record) == number, let modified = record.modifiedAt, let info = records.info else {
+                observations.odd("client \(self.number) looked up \(number) and got \(record)")
+                return observations.end(note, .refused)
+            }
+            observations.show(key, of: register, info)
+            let found = Call.Found(value: number, modifiedAt: modified.rawValue)
+            observations.end(note, .read(found, index: info.appliedIndex.rawValue))
         } catch { end([note], error, key) }
     }
 

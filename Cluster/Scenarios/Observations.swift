@@ -65,6 +65,7 @@ package final class Observations: Sendable {
         var calls: [Call] = []
         var oddities: [String] = []
         var refusals: [String: Int] = [:]
+        var shown: [ShownRecord] = []
         let file: HistoryFile
     }
     private let state: Mutex<State>
@@ -114,6 +115,13 @@ package final class Observations: Sendable {
     /// A call was refused for this reason.
     package func refused(_ reason: String) { state.withLock { $0.refusals[reason, default: 0] += 1 } }
 
+    /// Notes a record that a client has received, if its register is personal.
+    func show(_ key: String, of register: Register, _ info: ReplyInfo?) {
+        guard register.isPersonal else { return }
+        state.withLock { $0.shown.append(ShownRecord(key: key, id: info?.disclosure ?? 0)) }
+    }
+
+    var shown: [ShownRecord] { state.withLock { $0.shown } }
     package var calls: [Call] { state.withLock { $0.calls } }
     /// Why the file is not whole.
     package var failure: ProcessError? { state.withLock { $0.file.failure } }

@@ -10,13 +10,15 @@ package struct Register: Sendable {
     package static let system = "may-thu"
 
     package let dataset: DatasetID
+    /// Whether its keys are personal. It has an index on the number then.
+    let isPersonal: Bool
     private let number: FieldID
     private let text: FieldID
     private let textBytesMax: Int
     private let longTexts: Int
 
-    /// What an administrator writes, in this order, for texts of at most so many bytes.
-    static func catalogue(textBytesMax: Int) -> [(kind: String, document: Document)] {
+    /// What an administrator writes, in this order.
+    static func catalogue(for workload: Scenario.Workload) -> [(kind: String, document: Document)] {
         func field(_ name: String, _ kind: String, maxBytes: Int? = nil) -> Document {
             let bound: [Document.Member] = maxBytes.map { [.init("maxBytes", .int(Int64($0)))] } ?? []
             return .object([
@@ -24,13 +26,13 @@ package struct Register: Sendable {
             ] + bound)
         }
         let datasets: [(kind: String, document: Document)] = [(code, "open"), (privateCode, "sharedOnRequest")].map { code, sharing in
-            (
-                "dataset",
-                [
-                    "code": .string(code), "name": "Sổ thử nghiệm", "owner": .string(agency), "class": .string(sharing), "kind": "data", "key": "so",
-                    "fields": [field("number", "int64"), field("text", "string", maxBytes: textBytesMax)],
-                ]
-            )
+            let plain: Document = [
+                "code": .string(code), "name": "Sổ thử nghiệm", "owner": .string(agency), "kind": "data", "key": "so",
+                "class": .string(workload.isPersonal ? "sharedOnRequest" : sharing),
+                "fields": [field("number", "int64"), field("text", "string", maxBytes: workload.valueBytesMax)],
+            ]
+            let personal: Document = ["keySensitivity": "personal", "person": "key", "indexes": [["fields": ["number"]]]]
+            return ("dataset", workload.isPersonal ? .object((plain.members ?? []) + (personal.members ?? [])) : plain)
         }
         return [
             ("agency", ["code": .string(agency), "name": "Cơ quan thử nghiệm"]),
@@ -44,6 +46,7 @@ package struct Register: Sendable {
     init?(_ description: DatasetDescription, _ workload: Scenario.Workload) {
         guard let number = description.schema.field(named: "number"), let text = description.schema.field(named: "text") else { return nil }
         dataset = description.id
+        isPersonal = workload.isPersonal
         self.number = number.id
         self.text = text.id
         textBytesMax = workload.valueBytesMax

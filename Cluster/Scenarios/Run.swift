@@ -24,7 +24,7 @@ import Synchronization
     ///   - seconds: how long clients call; nil for what the scenario says.
     ///   - folder: an empty folder; the owner's.
     ///   - programs: the folder of `kho` and `khod`.
-    ///   - release: the same of release 0.6.0, with which a `[year]` begins.
+    ///   - release: the same of release 0.7.0, with which a `[year]` begins.
     package init(
         _ scenario: Scenario, seconds: Int?, seed: UInt64, folder: String, programs: String, release: String? = nil,
         tell: @escaping @Sendable (String) -> Void
@@ -70,6 +70,7 @@ import Synchronization
             for client in [partner.kho, partner.owner] { client.close() }
             keeper.administrator.close()
         }
+        let logged = scenario.workload.isPersonal ? LoggedReads(stage, observations, notes) : nil
         let load = Task {
             await withTaskGroup(of: Void.self) { group in
                 group.addTask { await partner.read() }
@@ -94,6 +95,7 @@ import Synchronization
             // A slow machine takes longer to write what a bounded log is judged by.
             let end = start.adding(milliseconds: UInt64(seconds) * 1_000 * Self.patience)
             while seconds >= scenario.seconds, traffic.writtenBytes < scenario.writtenLeast, MonotonicTime.now() < end { try await Task.sleep(nanoseconds: 100_000_000) }
+            try await logged?.waitForEvidence()
         } catch {
             traffic.stop()
             await load.value
@@ -108,6 +110,7 @@ import Synchronization
         tell("\(scenario.name): the load has ended; judging")
         try await judge(stage, trouble, watch, register, observations, &verdict)
         judge(notes, partner.register, &verdict)
+        verdict.checks += try await logged?.checks() ?? []
         if let failure = observations.failure { throw ScenarioFailure("the history is not whole: \(failure)") }
         verdict.tally = trouble.tally
         verdict.faults = trouble.notes

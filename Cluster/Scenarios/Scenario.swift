@@ -34,6 +34,8 @@ package struct Scenario: Equatable, Sendable {
         package var longTexts = 1
         /// Keys written together by one import call.
         package var importRecords = 40
+        /// The registers' keys are personal, so every read is logged, and the disclosure logs are judged (`LoggedReads`).
+        package var isPersonal = false
         /// How often each kind of call is made, relative to the others.
         package var weights: [CallKind: Int] = [.read: 40, .stale: 10, .write: 20, .conditional: 15, .delete: 3, .once: 10, .import: 2]
     }
@@ -50,7 +52,7 @@ package struct Scenario: Equatable, Sendable {
     /// A year of a province, whose acts and faults are in `YearCalendar`.
     package struct Year: Equatable, Sendable {
         package var citizens: Int
-        /// It begins with the programs of release 0.6.0. Otherwise this build begins it at level 3.
+        /// It begins with the programs of release 0.7.0. Otherwise this build begins it at level 3.
         package var needsRelease: Bool
     }
 
@@ -171,7 +173,7 @@ package enum FaultKind: String, Sendable, CaseIterable {
     case replaceVoter = "replace-voter"
     /// The target's data directory is gone: it is refused under its old identity, and replaced, or taken out and given a vote anew.
     case loseVoter = "lose-voter"
-    /// Killed, `amount` bits of its stored records flipped, and started again: it must rebuild itself.
+    /// The voter is stopped cleanly, and `amount` bits of its stored records are flipped. It must rebuild itself.
     case damageVoter = "damage-voter"
     /// The leader hands over to another voter.
     case transfer

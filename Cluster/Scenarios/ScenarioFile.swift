@@ -7,7 +7,7 @@ extension Scenario {
         "workload.pause_milliseconds", "workload.value_bytes", "workload.long_texts", "workload.import_records", "mix.kinds", "mix.every_milliseconds",
         "mix.lasts_milliseconds", "mix.together", "bounds.leader_within_milliseconds", "bounds.leader_memory", "bounds.leader_log",
         "bounds.leader_segments", "bounds.leader_state", "bounds.call_within_milliseconds", "bounds.caught_up_within_milliseconds", "log_faults", "copies",
-        "index.records", "index.unique", "year.citizens", "year.release",
+        "workload.personal", "index.records", "index.unique", "year.citizens", "year.release",
     ] + CallKind.allCases.map { "weights.\($0.rawValue)" }
     private static let faultKeys = ["kind", "target", "first_milliseconds", "every_milliseconds", "lasts_milliseconds", "amount"]
 
@@ -59,6 +59,7 @@ extension Scenario {
         try readCopies(reader)
         try readIndexBuild(reader)
         try readYear(reader)
+        try readPersonal(reader)
         try check(reader)
     }
 
@@ -142,6 +143,16 @@ extension Scenario {
             [.plain, .proxy].contains(network), faults.isEmpty, mix == nil, logFaults.isEmpty, !hasCopies
         else { throw reader.error(entry, "[year] needs citizens, the default nodes, and no namespaces, faults or copies") }
         year = Year(citizens: citizens, needsRelease: try reader.boolean("year.release") ?? false)
+    }
+
+    /// The nodes' metrics are read over the loopback interface, and a lease would leave nothing to speculate on.
+    private mutating func readPersonal(_ reader: ConfigurationReader) throws(ConfigurationError) {
+        workload.isPersonal = try reader.boolean("workload.personal") ?? false
+        guard workload.isPersonal, let entry = reader.file["workload.personal"] else { return }
+        let hasOwnClients = !logFaults.isEmpty || hasCopies || indexBuild != nil || year != nil
+        guard [.plain, .proxy].contains(network), readMode != .lease, !hasOwnClients else {
+            throw reader.error(entry, "personal needs the ordinary clients, and no namespaces or read lease")
+        }
     }
 
     /// What only the whole can tell.

@@ -134,12 +134,16 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
         let ports = (network as? Proxy)?.ports ?? [:]
         // `kho cluster restart` ends only nodes that have a service manager. In a year the run is that manager.
         let manager: String? = scenario.year == nil ? nil : folder + "/notify"
+        // The library of the slow disks answers the lookups.
+        let hasNames = scenario.year != nil && !slowDisks.isEmpty
+        let hasMetrics = scenario.workload.isPersonal
         return { name in
             var placement = namespaces?.placement(of: name) ?? LocalCluster.Placement()
-            placement.advertisedPeer = ports[name].map { "127.0.0.1:\($0)" }
+            placement.advertisedPeer = ports[name].map { "\(hasNames ? name + ".kho.test" : "127.0.0.1"):\($0)" }
             if let clock = clocks[name] { placement.environment = clock.environment }
             placement.environment.merge(slowDisks[name]?.environment ?? [:]) { $0 + ":" + $1 }
             placement.environment["NOTIFY_SOCKET"] = manager
+            if hasMetrics { placement.metricsPort = HeldPort.forGood(1)[0] }
             return placement
         }
     }
@@ -174,7 +178,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
         try await initialise(command)
         let administrator = try administrator()
         defer { administrator.close() }
-        for change in Register.catalogue(textBytesMax: scenario.workload.valueBytesMax) {
+        for change in Register.catalogue(for: scenario.workload) {
             _ = try await administrator.call(.catalogueApply, ApplyRequest(kind: change.kind, object: change.document))
         }
         if let mode = scenario.readMode { try await configure(mode) }

@@ -3,8 +3,10 @@ import JSON
 
 /// Compares what clients received with the text of the disclosure logs. It shares no code with the log's own readers.
 package struct DisclosureCheck {
-    /// The lines that have an id, by it.
+    /// The lines that have an id, by it, unless a `dropped` line has withdrawn them.
     private(set) var lines: [UInt64: [Line]] = [:]
+    /// The ids of the `dropped` lines.
+    private(set) var dropped: Set<UInt64> = []
     package private(set) var lineCount = 0
     /// The locations of lines that are not a whole JSON object.
     package private(set) var brokenLines: [String] = []
@@ -36,6 +38,11 @@ package struct DisclosureCheck {
                 counted["\(text("principal")) in \(text("dataset"))", default: 0] += Int(object["records"]?.int ?? 0)
             }
             guard let id = UInt64(text("id"), radix: 16) else { continue }
+            if text("event") == "dropped" { dropped.insert(id) }
+            guard !dropped.contains(id) else {
+                lines[id] = nil
+                continue
+            }
             let keys = Dictionary(zip(list("keys"), list("persons"))) { first, _ in first }
             lines[id, default: []].append(Line(node: node, object: object, keys: keys))
         }

@@ -62,6 +62,7 @@ package struct Partner: Sendable {
     private func get(_ key: String, _ options: ReadOptions, _ question: inout Question) async throws(KhoError) {
         question.key = key
         let reply = try await kho.get(Array(key.utf8), from: register.dataset, options)
+        if reply.value != nil { traffic.observations.show(key, of: register, reply.info) }
         question.note(reply.value.map { register.seen($0) } ?? .nothing, under: reply.info.policyIndex.rawValue)
     }
 
@@ -69,6 +70,7 @@ package struct Partner: Sendable {
         question.key = keys.joined(separator: ", ")
         let reply = try await kho.multiGet(keys.map { Array($0.utf8) }, from: register.dataset, options)
         for (key, record) in zip(keys, reply.value) {
+            if record != nil { traffic.observations.show(key, of: register, reply.info) }
             question.note(record.map { register.seen($0) } ?? .nothing, of: key, under: reply.info.policyIndex.rawValue)
         }
     }
@@ -78,7 +80,9 @@ package struct Partner: Sendable {
         (question.action, question.key) = (.scan, "all")
         var records = kho.scan(register.dataset, batchRecords: 8, options).makeAsyncIterator()
         while let record = try await records.next() {
-            question.note(register.seen(record), of: String(decoding: record.key, as: UTF8.self), under: records.info?.policyIndex.rawValue ?? 0)
+            let key = String(decoding: record.key, as: UTF8.self)
+            traffic.observations.show(key, of: register, records.info)
+            question.note(register.seen(record), of: key, under: records.info?.policyIndex.rawValue ?? 0)
         }
     }
 

@@ -33,6 +33,8 @@ package struct BatchLimits {
 
 /// The rows that a SCAN or a WATCH has collected for its next frame, with the receipt of their lines. Only `GatedRead`
 /// fills and sends it. Owned by its request.
+///
+/// The rows are collected here and not in the outbox, so that no frame is open while a handler runs.
 package final class RowBatch {
     // Nothing calls back while these change, so exclusivity is not checked for each row.
     @exclusivity(unchecked) var rows: ByteWriter = ByteWriter(capacity: 0)
@@ -65,6 +67,20 @@ package final class RowBatch {
     /// Whether other data is personal by this plan than when the rows were logged. They must be read again then.
     package func lacksLines(under plan: AccessPlan) -> Bool { count > 0 && personal != Self.personal(in: plan) }
 
+    /// Returns the number and the bytes of all rows that a scan would find. It logs, charges and keeps none of them.
+    package static func measure(
+        _ scan: Scan, by search: consuming QueryPlan, from start: ReadView.Start, _ view: borrowing ReadView
+    ) throws(StoreError) -> (rows: Int, bytes: Int) {
+        let keys = (scan.selection.from, scan.selection.to, scan.selection.prefix)
+        let trial = RowBatch()
+        _ = try view.find(&search, from: start, keys: keys, examinedMax: .max) { key, record in
+            _ = trial.appendScanRow(key, record, fields: scan.preamble.fields)
+            trial.counts.records += 1
+            return true
+        }
+        return (trial.count, trial.bytes)
+    }
+
     /// Begins a step. Throws if the lines of the rows so far do not cover this request and plan.
     func beginStep(of request: GatedRead.RequestID, under plan: AccessPlan) throws(ReadRefusal) {
         try check(belongsTo: request)
@@ -95,6 +111,14 @@ package final class RowBatch {
         let offset: Int = rows.count
         rows.write(UInt16(key.byteCount))
         rows.write(raw: key)
+        return offset
+    }
+
+    /// Appends a row of a SCAN, and returns its offset.
+    @inline(__always)
+    func appendScanRow(_ key: RawSpan, _ record: borrowing MaskedRecord, fields: FieldMask?) -> Int {
+        let offset: Int = beginRow(key)
+        rows.write32 { record.write(into: &$0, requested: fields) }
         return offset
     }
 

@@ -43,8 +43,7 @@ extension GatedRead {
             return try view.find(
                 &search, from: start, keys: (selection.from, selection.to, selection.prefix), examinedMax: examinedMax()
             ) { key, record in
-                let offset: Int = batch.beginRow(key)
-                batch.rows.write32 { record.write(into: &$0, requested: fields) }
+                let offset: Int = batch.appendScanRow(key, record, fields: fields)
                 let intake: RowIntake = batch.endRow(at: offset, isFound: true, limits) {
                     guard let read else { return true }
                     return gate.batch.logRead(record, key: key, in: read)

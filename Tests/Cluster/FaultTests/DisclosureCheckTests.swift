@@ -23,6 +23,11 @@ import Testing
 
     @Test func theRightLinesPass() { #expect(violations(Self.line) == []) }
 
+    @Test func aWithdrawnLineDoesNotCount() {
+        #expect(violations(Self.line + #"{"event":"dropped","id":"00000000000000a1"}"#) != [])
+        #expect(violations(Self.line + #"{"event":"dropped","id":"00000000000000a2"}"#) == [])
+    }
+
     @Test(arguments: [
         ("a1", "a2"), ("doc/thue", "doc/xa"), ("MULTIGET", "GET"), ("thue-cong-dan", "owner"), ("holder", "health"),
         (#"keys":["024000001001"#, #"keys":["024000001002"#), (#"sons":["024000001001"#, #"sons":["024000001002"#),

@@ -42,6 +42,7 @@ import Testing
         #expect(error(head + "query = 1\nlog_faults = [\"kill\"]\n")?.hasPrefix("s.toml:4: log_faults needs 2 query nodes") == true)
         #expect(error(head + "copies = true\n[fault.x]\nkind = \"pause\"\n")?.hasPrefix("s.toml:3: copies needs 2 query nodes") == true)
         #expect(error(head + "storage = 5\n[year]\ncitizens = 2000\n")?.hasPrefix("s.toml:5: [year] needs") == true)
+        #expect(error(head + "read_mode = \"lease\"\n[workload]\npersonal = true\n")?.hasPrefix("s.toml:5: personal needs") == true)
         #expect(error("about = \"x\"\n") == "s.toml: name is missing")
     }
 

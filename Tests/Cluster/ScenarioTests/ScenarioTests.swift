@@ -6,7 +6,7 @@ import Scenarios
 import TestSeed
 import Testing
 
-/// Short forms of eight scenarios with real processes. They run after all other tests, one after the other; `Cluster/verify` runs the long forms.
+/// Short forms of nine scenarios with real processes. They run after all other tests, one after the other; `Cluster/verify` runs the long forms.
 @Suite(.serialized) struct ScenarioTests {
     @Test func killedLeadersLoseNothing() async throws { try await hold("short-kills") }
     @Test func partitionsLoseNothing() async throws { try await hold("short-partitions") }
@@ -16,6 +16,8 @@ import Testing
 
     @Test(.enabled(if: FailingFile.isPossible))
     func noPersonalFieldLeavesWithoutItsLine() async throws { try await hold("short-disclosures") }
+
+    @Test func speculatedAnswersAreLinearizableAndLogged() async throws { try await hold("short-speculation") }
 
     @Test func aWholeCopyEqualsAScanAtItsIndex() async throws { try await hold("short-copies") }
 

@@ -27,6 +27,8 @@ struct MetricsPage {
     var disclosures: DisclosureMetrics?
     /// WATCH requests that wait for a change.
     var waitingWatches = 0
+    /// Reads that were made and logged while their barrier was in flight.
+    var speculatedFrames: Int = 0
     /// Nil if the node belongs to no cluster.
     var rewrite: RewriteStatus?
     /// Bytes of the state that stored changes take. Nil if the node has no state to read.
@@ -140,6 +142,9 @@ struct MetricsPage {
                 ([("kind", "read")], requests.reads), ([("kind", "scan")], requests.scans),
                 ([("kind", "write")], requests.writes),
             ])
+        page.add(
+            "kho_speculated_frames_total", .counter, "Answers that were logged before their read barrier, sent or not.",
+            speculatedFrames)
         page.add("kho_watches_waiting", .gauge, "WATCH requests that wait for a change.", waitingWatches)
         page.add("kho_connections", .gauge, "Connections of clients.", metrics?.connections ?? 0)
         page.add(

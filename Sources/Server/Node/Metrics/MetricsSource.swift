@@ -39,6 +39,7 @@ struct MetricsSource: Sendable {
             freeBytes: DiskSpace(at: runtime.configuration.data)?.freeBytes, expiries: .take(runtime),
             encryption: runtime.encryption.current,
             disclosures: stack.map(DisclosureMetrics.take), waitingWatches: stack?.query?.waitingWatches ?? 0,
+            speculatedFrames: await stack?.query?.turns().reduce(0) { $0 + $1.speculated } ?? 0,
             rewrite: stack?.rewrites.status,
             changeBytes: try? stack?.store.withReadView { view throws(StoreError) in try view.changeBytes() },
             indexes: try? stack?.store.withReadView { view throws(StoreError) in

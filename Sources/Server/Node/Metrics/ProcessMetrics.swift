@@ -41,17 +41,20 @@ struct ProcessMetrics {
         return metrics
     }
 
+    private static let threadNames: [String] = ["kho-clients", "kho-peers", "kho-log", "kho-apply", "kho-disclosures"]
+
     private static func threadTicks() -> [String: Double] {
         guard let folder = opendir("/proc/self/task") else { return [:] }
         defer { closedir(folder) }
-        var (sums, seen): ([String: Double], Set<Substring>) = ([:], [])
+        var sums: [String: Double] = [:]
+        var seen: Set<Substring> = []
         while let entry = readdir(folder) {
             let id = withUnsafeBytes(of: entry.pointee.d_name) { String(decoding: $0.prefix { $0 > 0 }, as: UTF8.self) }
             let fields = ((try? FileAccess.text("/proc/self/task/\(id)/stat")) ?? "").split(separator: " ")
             // A thread starts with its creator's name. The oldest of a name is listed first, and is the real one.
             guard fields.count > 14, seen.insert(fields[1]).inserted else { continue }
             let name = fields[1].hasPrefix("(kho-clients-") ? "kho-clients" : String(fields[1].dropFirst().dropLast())
-            guard ["clients", "peers", "log", "apply", "disclosures"].contains(name.dropFirst(4)) else { continue }
+            guard threadNames.contains(name) else { continue }
             sums[name, default: 0] += (Double(fields[13]) ?? 0) + (Double(fields[14]) ?? 0)
         }
         return sums

@@ -121,18 +121,8 @@ final class ScanState {
     func fitsOneBatch(_ search: consuming QueryPlan, _ limits: BatchLimits, _ view: borrowing ReadView)
         throws(StoreError) -> Bool
     {
-        let selection = message.selection
-        var (rows, bytes): (Int, ByteWriter) = (0, ByteWriter())
-        _ = try view.find(
-            &search, from: position, keys: (selection.from, selection.to, selection.prefix), examinedMax: .max
-        ) { key, record in
-            rows += 1
-            bytes.write(UInt16(0))
-            bytes.write(raw: key)
-            bytes.write32 { record.write(into: &$0, requested: message.preamble.fields) }
-            return true
-        }
-        return bytes.count < limits.softBytes && (rows < limits.rows || rows == remaining)
+        let (rows, bytes) = try RowBatch.measure(message, by: search, from: position, view)
+        return bytes < limits.softBytes && (rows < limits.rows || rows == remaining)
     }
 
     /// Answers with one batch, and leaves this scan as it is. Throws if it would need more.

@@ -293,7 +293,7 @@ struct DisclosureCommand: ParsableCommand {
         // The files of an archive come with a note of where they end.
         if (try? ExtractionNote(in: path)) == nil {
             for file in folder.openFilesWithoutJournal {
-                StandardStreams.note(
+                StandardStreams.warn(
                     "\(file.name) was still open; after a power cut, its last lines may be only in its .journal file")
             }
         }
