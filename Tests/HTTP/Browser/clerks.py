@@ -65,12 +65,12 @@ def read(rig: Rig, clerk: Person) -> None:
     clerk.enter("#purpose", "Lập dự toán")
     clerk.look("table")
     check_first_rows(clerk)
-    with clerk.browser.phone():
-        clerk.enter("thead button")
-        check("cards can be sorted", clerk.browser.find("thead th").get_attribute("aria-sort"), "descending")
     clerk.enter('.bars button[value$="tan-yen"]')
     sheet = openpyxl.load_workbook(download(rig, clerk, ".downloads button")).active
     check("the workbook has the commune's rows", sheet.max_row - 1, 412)
+    with clerk.browser.phone():
+        clerk.enter("thead button")
+        check("cards can be sorted", clerk.browser.find("thead th").get_attribute("aria-sort"), "descending")
     clerk.enter("#q", "chu ho 1203")
     clerk.look("search")
     for _ in range(2):
