@@ -13,6 +13,7 @@ let catalogueTargets = [
             try expectStable("Agreement", bytes, decode: { try Agreement(decoding: $0) }, encode: { $0.encoded() })
             try expectStable("Issuer", bytes, decode: { try Issuer(decoding: $0) }, encode: { $0.encoded() })
             try expectStable("Withdrawal", bytes, decode: { try Withdrawal(decoding: $0) }, encode: { $0.encoded() })
+            try expectStable("Group", bytes, decode: { try Group(decoding: $0) }, encode: { $0.encoded() })
             try expectStable("Rules", bytes, decode: { try Rules(decoding: $0) }, encode: { $0.encoded() })
         },
         seeds: {
@@ -33,7 +34,7 @@ let catalogueTargets = [
             return [
                 Agency(id: AgencyID(2), code: "a", name: "A").encoded(), principal.encoded(), dataset.encoded(), agreement.encoded(),
                 Withdrawal(agreement).encoded(),
-            ] + (try stampedObjects())
+            ] + (try stampedObjects() + groupObjects())
         }),
     FuzzTarget(
         name: "catalogue-change",
@@ -42,7 +43,7 @@ let catalogueTargets = [
                 "CatalogueChange", bytes, decode: { try $0.reading { reader throws(DecodingError) in try CatalogueChange(from: &reader) } },
                 encode: { change in written { change.encode(into: &$0) } })
             guard let change = try? bytes.reading({ reader throws(DecodingError) in try CatalogueChange(from: &reader) }) else { return }
-            for var catalogue in [try firstLevel.get(), try newestLevel.get()] {
+            for var catalogue in [try firstLevel.get(), try newestLevel.get(), try withGroup.get()] {
                 do throws(CatalogueError) {
                     _ = try catalogue.apply(change, by: PrincipalID(2), at: LogIndex(9))
                 } catch where error.message.contains("cannot be read again") {
@@ -52,7 +53,7 @@ let catalogueTargets = [
             }
         },
         seeds: {
-            let changes = someChanges + stewardshipChanges + [
+            let changes = someChanges + stewardshipChanges + groupChanges + [
                 CatalogueChange(kind: .agreement, document: ["code": "g", "reference": "12/QĐ-UBND", "recordsADay": 5]),
                 CatalogueChange(verb: .suspend, kind: .agreement, document: ["code": "g"]),
                 CatalogueChange(kind: .agency, document: ["code": "c", "name": "Sở Xây dựng"]),
@@ -105,6 +106,28 @@ private func stewardedCatalogue() throws -> Catalogue {
 
 private let firstLevel = Result { try someCatalogue() }
 private let newestLevel = Result { try stewardedCatalogue() }
+private let withGroup = Result {
+    var catalogue = try stewardedCatalogue()
+    for change in groupChanges { _ = try catalogue.apply(change, at: LogIndex(5)) }
+    return catalogue
+}
+
+private let groupChanges = [
+    CatalogueChange(kind: .principal, document: ["code": "t", "agency": "b", "attributes": ["commune": ["x", "y"]]]),
+    CatalogueChange(kind: .group, document: ["code": "all", "members": ["b", "a/s"]]),
+    CatalogueChange(
+        kind: .agreement,
+        document: ["code": "h", "dataset": "d", "consumerGroup": "all", "actions": ["get"], "fields": "*", "purpose": "p"]),
+]
+
+/// A group, a system with a list, and an agreement that has a suspended member.
+private func groupObjects() throws -> [[UInt8]] {
+    var catalogue = try withGroup.get()
+    let suspension = StewardCommand(verb: .suspend, document: ["code": "h", "members": ["b"], "reason": "r"])
+    let done = try catalogue.perform(suspension, by: PrincipalID(2), at: LogIndex(9), time: .zero)
+    return catalogue.groups.map { $0.encoded() } + catalogue.principals.map { $0.encoded() }
+        + done.results.compactMap { $0.stored?.1 }
+}
 
 /// Objects as the store has them after each of `someActs`: rules, stewards, stamps and pauses.
 private func stampedObjects() throws -> [[UInt8]] {

@@ -1,10 +1,11 @@
 import AdminWire
 import Core
 import NodeFiles
+import Records
 import Store
 import Tabular
 
-/// What Kho notes in a workbook, a backup or a request log, and reads again.
+/// What Kho notes in a workbook, a backup, a request log or a page's address, and reads again.
 let noteTargets: [FuzzTarget] = [
     FuzzTarget(
         name: "row-version", run: checkVersion,
@@ -15,6 +16,7 @@ let noteTargets: [FuzzTarget] = [
     FuzzTarget(
         name: "descent", run: checkDescent,
         seeds: { [[UInt8](repeating: 1, count: 16) + [0, 2] + Array(0..<64)] }),
+    FuzzTarget(name: "period", run: checkPeriod, seeds: { ["2026-11", "9998-Q4", "1970"].map { Array($0.utf8) } }),
     FuzzTarget(name: "request-line", run: checkRequestLine, seeds: { [Array(requestLine.utf8)] }),
 ]
 
@@ -32,6 +34,13 @@ private func checkVersion(_ bytes: [UInt8]) throws {
         VersionColumn(heading: read.heading) != read
     {
         throw FuzzFinding(what: "a heading is another when it is written again")
+    }
+}
+
+private func checkPeriod(_ bytes: [UInt8]) throws {
+    guard let period = CalendarMonth.period(String(decoding: bytes, as: UTF8.self)) else { return }
+    guard !period.times.isEmpty, CalendarMonth(text: period.upperBound.text) == period.upperBound else {
+        throw FuzzFinding(what: "a period has no time, or its last month is another when it is written again")
     }
 }
 

@@ -17,6 +17,9 @@ let pieceTarget: FuzzTarget = .init(
         guard try PieceDescription(decoding: description.encoded()) == description else {
             throw FuzzFinding(what: "a first frame is written as another")
         }
+        for stamp in items.compactMap({ EntryStamp($0) }) where !stamp.fits(stamp) {
+            throw FuzzFinding(what: "a stamp does not fit itself")
+        }
         guard let span = description.span else { return }
         let again: PieceWriter = .init(items, after: span.before, origin: description.origin)
         var file: [UInt8] = []
