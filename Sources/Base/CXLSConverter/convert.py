@@ -6,6 +6,7 @@ xlrd parses the file. Numbers keep their stored values and format codes, so the 
 Kho discards standard error, where xlrd may quote a cell. XLSConverter.swift has a message for each exit status.
 """
 
+import contextlib
 import errno
 import math
 import os
@@ -20,6 +21,7 @@ UNREADABLE = 1
 NO_LIBRARY = 3
 TOO_LARGE = 4
 FULL_SHEET = 5
+DOUBTFUL_ZERO = 6
 
 try:
     import xlrd  # type: ignore[import-untyped]
@@ -61,14 +63,16 @@ class Placeholders:
 
         xlrd.book.Book.get_record_parts = watching
 
-    def take(self, book: Any) -> set[tuple[int, int]]:
+    def take(self, sheet: Any) -> set[tuple[int, int]]:
         """The cells without a result in the sheet that was just loaded."""
-        # LibreOffice, which signs as Calc, asks for every formula to be computed again.
-        found = {
-            cell for cell, asks in self.cells.items() if not self.has_engine or (asks and book.user_name != "Calc")
-        }
-        self.cells.clear()
-        return found
+        cells, self.cells = self.cells, {}
+        if not self.has_engine or sheet.book.user_name != "Calc":
+            return {cell for cell, asks in cells.items() if asks or not self.has_engine}
+        # LibreOffice, which signs as Calc, computes every formula. But it saves a text that it has loaded from an
+        # .xlsx as zero.
+        if any(sheet.cell_type(*cell) != xlrd.XL_CELL_TEXT for cell in cells):
+            sys.exit(DOUBTFUL_ZERO)
+        return set()
 
 
 def escaped(text: str) -> str:
@@ -146,7 +150,7 @@ def convert(data: bytes, container: zipfile.ZipFile) -> None:
     parts = ['<Relationship Id="styles" Type="/styles" Target="styles.xml"/>']
     for index in range(book.nsheets):
         sheet = book.sheet_by_index(index)
-        write(f"{index}.xml", sheet_xml(sheet, placeholders.take(book)))
+        write(f"{index}.xml", sheet_xml(sheet, placeholders.take(sheet)))
         state = "hidden" if sheet.visibility else "visible"
         sheets.append(f'<sheet name="{escaped(sheet.name)}" state="{state}" r:id="{index}"/>')
         parts.append(f'<Relationship Id="{index}" Type="/worksheet" Target="{index}.xml"/>')
@@ -165,6 +169,9 @@ def main() -> None:
     for kind, wanted in zip(kinds, (0, *map(int, sys.argv[1:])), strict=True):
         limit = min(each for each in (wanted, *resource.getrlimit(kind)) if each != resource.RLIM_INFINITY)
         resource.setrlimit(kind, (limit, limit))
+    # If the machine runs out of memory, the kernel ends this process and not the server.
+    with contextlib.suppress(OSError), open("/proc/self/oom_score_adj", "w", encoding="ascii") as score:
+        score.write("1000")
     try:
         with zipfile.ZipFile(sys.stdout.buffer, "w", zipfile.ZIP_DEFLATED, compresslevel=1) as container:
             convert(sys.stdin.buffer.read(), container)

@@ -78,12 +78,18 @@ import Testing
         let folder = try #require(Self.folder) + "/both"
         let names = try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0.hasSuffix(".xls") }
         #expect(!names.isEmpty)
+        var refused: [String] = []
         for name in names {
-            let old = try XLSTests.contents(InputFile(path: "\(folder)/\(name)"))
+            guard let old = try? XLSTests.contents(InputFile(path: "\(folder)/\(name)")) else {
+                refused.append(name)
+                continue
+            }
             let new = try XLSTests.contents(InputFile(path: "\(folder)/\(name)x"))
             #expect(old == new, "\(name)")
         }
-        print("\(names.count) workbooks have the same cells in both formats")
+        // LibreOffice saves the text of this sample's formula as zero.
+        #expect(refused == ["every-kind-of-cell.xls"])
+        print("\(names.count - refused.count) workbooks have the same cells in both formats")
     }
 
     @Test(.enabled(if: folder != nil)) func savedFilesHaveTheSameValues() throws {

@@ -57,6 +57,7 @@ import Testing
 
     @Test(arguments: [
         ("formula-without-a-result.xls", "a formula has no result"), ("last-row.xls", "may be cut off"),
+        ("text-of-a-formula-saved-as-zero.xls", "text as zero"),
     ])
     func whatMayBeIncompleteIsRefused(_ name: String, _ message: String) throws {
         let refusal = #expect(throws: FileRefusal.self) { try Self.contents(sample(name)) }

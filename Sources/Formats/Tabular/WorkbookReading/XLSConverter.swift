@@ -72,6 +72,7 @@ package struct XLSConverter {
         case 3: return Self.noLibrary
         case 4, nil: return Self.tooLarge
         case 5: return Self.refusal("a sheet reaches the last row or column of the format .xls, and may be cut off")
+        case 6: return Self.refusal("a formula gives 0, and in the format .xls LibreOffice may save a text as zero")
         default: return Self.refusal("the file has a password, is damaged, or is no workbook of Excel 97 or later")
         }
     }
