@@ -44,7 +44,7 @@ import Testing
         try user.expect(user.run("stop", user.path))
 
         let again: CommandResult = try user.expect(start())
-        #expect(again.errors.contains("could get access to your dataset rieng"), "\(again.errors)")
+        #expect(again.errors.contains("could get access to your datasets: rieng"), "\(again.errors)")
         #expect(try page(first[0] + "agreements").contains(code))
     }
 

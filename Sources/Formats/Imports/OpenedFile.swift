@@ -109,6 +109,15 @@ package struct OpenedFile {
             throw .invalid(
                 "--overwrite cannot tell which rows were edited, since the workbook was downloaded with other rights")
         }
+        if let downloaded = column?.fields, let missing = (kept + cleared).first(where: { downloaded.contains($0.id) }),
+            let added = dataset.schema.fields.first(where: {
+                !downloaded.contains($0.id) && !(kept + cleared).contains($0) && !dataset.writeOnly.contains($0.id)
+            }), downloaded.fields.allSatisfy({ dataset.schema.field($0) != nil })
+        {
+            // A new field may have taken the name of a renamed one. All cells of that column would count as edited.
+            throw .invalid(
+                "the column \(added.name) was not in the download, and \(missing.name) is missing: correct the heading")
+        }
         let shown = (kept + cleared).first { !dataset.writeOnly.contains($0.id) }
         if options.overwrites, let column, column.fields == nil, let shown {
             throw .invalid("--overwrite cannot tell which rows were edited, since the column \(shown.name) is missing")

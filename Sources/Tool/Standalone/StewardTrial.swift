@@ -44,20 +44,22 @@ struct StewardTrial: Sendable {
     func refusal(_ administration: Administration, isLocal: Bool) async throws(CommandError) -> CommandError? {
         let issuers = try await administration.list(ListRequest(kind: "issuer"))
         let hasRun = issuers.contains { $0["code"]?.string == LinkSignOn.issuer }
+        var own: [String] = []
         for dataset in try await administration.list(ListRequest(kind: "dataset")) {
             let code = dataset["code"]?.string ?? ""
             if hasRun, [ExampleRegister.code, ExampleRegister.codeList].contains(code) { continue }
-            if await ExampleSharing(layout: layout).isUnused(dataset) { continue }
-            if hasRun, isLocal {
-                StandardStreams.warn("whoever has a link of this trial could get access to your dataset \(code)")
-                return nil
-            }
-            return CommandError(
-                ErrorCode.refused.rawValue,
-                "--stewards adds an invented agency, which could get access to your dataset \(code)",
-                remedy: .verbatim("\(StartFolder(folder.path + "-stewards").command("start")) --stewards"))
+            if await !ExampleSharing(layout: layout).isUnused(dataset) { own.append(code) }
         }
-        return nil
+        guard let code = own.first else { return nil }
+        if hasRun, isLocal {
+            let codes = own.joined(separator: ", ")
+            StandardStreams.warn("whoever has a link of this trial could get access to your datasets: \(codes)")
+            return nil
+        }
+        return CommandError(
+            ErrorCode.refused.rawValue,
+            "--stewards adds an invented agency, which could get access to your dataset \(code)",
+            remedy: .verbatim("\(StartFolder(folder.path + "-stewards").command("start")) --stewards"))
     }
 
     /// Registers and writes what is missing. Earlier decisions and records stay.

@@ -62,7 +62,7 @@ extension OpenedFile {
     }
 
     /// Tells what the versions of the file have meant for its import. Returns whether there are conflicts.
-    package func tellOfVersions(_ summary: ImportSummary, isDryRun: Bool) -> Bool {
+    package func tellOfVersions(_ summary: ImportSummary, in dataset: DatasetDescription, isDryRun: Bool) -> Bool {
         let plan = summary.plan
         if plan.count(.outdated) > 0 {
             let count = HumanText.grouped(plan.count(.outdated))
@@ -79,6 +79,10 @@ extension OpenedFile {
             StandardStreams.note("download the workbook again for further edits: this one cannot take an edit back")
         }
         guard plan.count(.conflict, .gone) > 0 || summary.rejects.hasConflicts else { return false }
+        if let column = records.versionColumn, dataset.versionKey(of: column) == nil {
+            StandardStreams.note("--diff shows the rows that differ; to write them, remove the column of versions")
+            return true
+        }
         StandardStreams.note("edited rows conflict with later changes: --diff shows them, and --overwrite writes them")
         StandardStreams.note("a deleted record returns only if you clear the version of its row")
         return true

@@ -51,6 +51,12 @@ import Testing
         #expect(proposal.warnings.contains("the lines up to 4 are taken for a caption, and are not imported"))
     }
 
+    @Test(arguments: ["Mã,Tên\nA,B,1,2\n", "A,B,1,2\n", "Biểu 1\n(1),(2),(3)\n"])
+    func asTheLastRowItGivesNoTitles(_ text: String) throws {
+        let proposal = try DatasetProposal(InputFile(Array(text.utf8), name: "f"))
+        #expect(proposal.options.columns != nil && proposal.keyTitle == nil)
+    }
+
     @Test func lettersAloneMayBeNames() throws {
         let proposal = try DatasetProposal(InputFile(Array("a,b,c\nK1,x,5\nK2,y,7\n".utf8), name: "f"))
         #expect(proposal.fields.map(\.name) == ["b", "c"])

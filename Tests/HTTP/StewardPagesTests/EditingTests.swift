@@ -131,6 +131,39 @@ import Testing
         #expect(Set(try await stored("dem").values) == [["mine", "night"]])
     }
 
+    @Test func oneChoiceLeavesOutRowsWithoutVersions() async throws {
+        let field = "{name: a, kind: string, sensitivity: public}"
+        try office.apply("{kind: dataset, code: them, owner: owner, class: open, fields: [\(field)]}")
+        try office.load("them", ["key,a", "K1,a", "K2,a"])
+        var sheet = try await EditedSheet(of: "them", by: clerk)
+        for index in sheet.rows.indices { sheet.rows[index][1] = "mine" }
+        sheet.rows += [["K3", "added", ""], ["K4", "added", ""]]
+        try office.load("them", ["key,a"] + (1...4).map { "K\($0),theirs" })
+        try await clerk.upload(sheet.csv, to: "them").commit(["all": ["mine"], "mine": ["5"]])
+        #expect(try await stored("them") == ["K1": ["mine"], "K2": ["mine"], "K3": ["theirs"], "K4": ["added"]])
+    }
+
+    @Test func aColumnIsNotWrittenToAFieldThatHasTakenItsName() async throws {
+        let (head, kind) = ("kind: dataset, code: doi, owner: owner, class: open", "kind: string, sensitivity: public")
+        try office.apply("{\(head), fields: [{name: a, \(kind)}]}")
+        try office.load("doi", ["key,a", "K1,old"])
+        let sheet = try await EditedSheet(of: "doi", by: clerk)
+        try office.apply("{\(head), fields: [{name: b, renamedFrom: a, \(kind)}]}")
+        try office.apply("{\(head), fields: [{name: b, \(kind)}, {name: a, \(kind)}]}")
+        #expect(try imported(sheet.csv, "doi").text.contains("the column a was not in the download"))
+        #expect(try await clerk.upload(sheet.csv, to: "doi").text.contains("column a was not in the download"))
+        #expect(try await stored("doi") == ["K1": ["old", ""]])
+    }
+
+    @Test func theTextNullIsNoEditInASheetThatIsSavedAsCSV() async throws {
+        let field = "{name: a, kind: string, sensitivity: public}"
+        try office.apply("{kind: dataset, code: chu, owner: owner, class: open, fields: [\(field)]}")
+        try office.load("chu", ["key,a", #"K1,"NULL""#, "K2,b"])
+        let sheet = try await EditedSheet(of: "chu", by: clerk)
+        #expect(try imported(sheet.csv.filter { $0 != UInt8(ascii: "\"") }, "chu").status == 0)
+        #expect(try await stored("chu") == ["K1": ["NULL"], "K2": ["b"]])
+    }
+
     @Test func oneCorrectionTakesOneRecordOfTheDailyLimit() async throws {
         try office.apply(
             """

@@ -17,7 +17,9 @@ import Testing
                 {name: ten, kind: string, sensitivity: internal, required: true},
                 {name: xa, kind: string, sensitivity: internal, codeList: xa},
                 {name: ngheo, kind: bool, sensitivity: internal}, {name: muc, kind: int64, sensitivity: internal},
-                {name: dien_tich, kind: double, sensitivity: internal}]}
+                {name: dien_tich, kind: double, sensitivity: internal},
+                {name: gia, kind: decimal, scale: 2, sensitivity: internal},
+                {name: luc, kind: timestamp, sensitivity: internal}, {name: ngay, kind: date, sensitivity: internal}]}
             """)
         try office.load("mau", ["key,ten,xa,ngheo,muc", "A1,An,viet-yen,true,5"])
         clerk = try await office.clerk("owner", records: "write")
@@ -42,12 +44,23 @@ import Testing
         arguments: [
             ("f4", "500.000", "500000"), ("f4", "1,250,000", "1250000"), ("f4", "1 250 000 đ", "1250000"),
             ("f4", "1,5", nil), ("f5", "1.250,5", "1250.5"), ("f5", "1,250.5", "1250.5"), ("f5", "1,250", nil),
+            ("f6", "12.345", nil), ("f6", "12,345", "12345.00"), ("f7", "2027-12-31 08:30", "2027-12-31T01:30:00"),
+            ("f7", "2027-12-31T08:30:15Z", "2027-12-31T08:30:15"), ("f8", "31/12/2027", "2027-12-31"),
+            ("f8", "03/04/2027", nil),
         ] as [(String, String, String?)])
-    func numbersAreTakenAsFilesHaveThem(_ input: String, _ text: String, _ number: String?) async throws {
+    func numbersAndTimesAreTakenAsFilesHaveThem(_ input: String, _ text: String, _ number: String?) async throws {
         let form = try await clerk.open(path + "?key=A1")
         guard let number else { return #expect(try await form.press("check", [input: [text]]).faults == [input]) }
         try await form.check([input: [text]]).commit()
         #expect(try office.cluster.run(["get", "mau", "A1", "-o", "csv"], as: "owner").output.contains("," + number))
+    }
+
+    @Test func anEditedTextKeepsItsLineBreaks() async throws {
+        try office.cluster.command(["update", "mau", "A1", "ten=one\ntwo"], as: "owner")
+        let form = try await clerk.open(path + "?key=A1")
+        try await form.check(["f1": form["f1"].map { $0 + " more" }]).commit()
+        #expect(
+            try office.cluster.run(["get", "mau", "A1", "-o", "json"], as: "owner").output.contains(#"one\ntwo more"#))
     }
 
     @Test func aCheckAConflictAndARefusalLeadBack() async throws {

@@ -52,8 +52,9 @@ struct BatchComparison: Sendable {
                 count(unchanged: 1, in: &outcome)
                 return nil
             case .gone: message = "the record was deleted after the download"
+            case .conflict where rules.hasForeignVersions: message = "the record has other values"
             case .conflict where changes.count == 1: message = "the record was written after the download"
-            case .conflict: message = "a value was changed after the download; the row's other edits are written"
+            case .conflict: message = "a value was changed after the download, and is not written"
             }
             outcome.rejects.append(Reject(line: change.line, rule: .conflict, message: message))
             return nil

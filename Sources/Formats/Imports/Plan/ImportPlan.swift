@@ -9,6 +9,8 @@ package struct ImportPlan: Equatable, Sendable {
     package var changedAt: Int64?
     /// The first `keysMax` keys that the dataset does not have.
     package private(set) var newKeys: [String] = []
+    /// The conflicts that one choice can settle (`RecordChange.isEditedConflict`).
+    package private(set) var editedConflicts: Int = 0
     /// By `RecordChange.Kind`.
     private var counts: [Int] = RecordChange.Kind.allCases.map { _ in 0 }
     /// By field, the number of records of the kind `changed` in which it changes.
@@ -37,6 +39,7 @@ package struct ImportPlan: Equatable, Sendable {
         let kind = Int(change.kind.rawValue)
         var isExample = counts[kind] < (change.kind.needsChoice ? Self.choicesMax : Self.examplesMax)
         counts[kind] += 1
+        if change.isEditedConflict { editedConflicts += 1 }
         if change.kind == .new, newKeys.count < Self.keysMax { newKeys.append(change.key) }
         for field in change.operation.fields where change.kind == .changed {
             if columns[Int(field.id.rawValue)] == 0 { isExample = true }

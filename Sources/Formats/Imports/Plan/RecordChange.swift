@@ -28,6 +28,8 @@ package struct RecordChange: Equatable, Sendable {
     package let operation: WriteOperation
     /// The values that it replaces, as far as the writer may see them.
     var old: [WriteOperation.Field] = []
+    /// Whether it is a `conflict` whose version shows that the writer has edited each of its cells.
+    package internal(set) var isEditedConflict: Bool = false
 
     /// The key as text.
     package var key: String { String(decoding: operation.key, as: UTF8.self) }

@@ -48,6 +48,8 @@ struct RecordComparison: Sendable {
 
     var hasVersions: Bool { if case .none = versions { false } else { true } }
 
+    var hasForeignVersions: Bool { if case .foreign = versions { true } else { false } }
+
     /// Nil if the file alone shows that the row is not to be written.
     func edits(in row: MappedRecord) -> EditedRow? {
         guard isWhole else { return versions.edits(among: row.values, of: row) }
@@ -98,10 +100,9 @@ struct RecordComparison: Sendable {
             return .changes([change(overwrites && kind == .conflict ? .changed : kind, values, of: row, stored)])
         }
         let clean = FieldMask(values.map(\.0).filter { shown.had(value(of: $0, in: stored), in: $0) })
-        let parts = [
-            change(.changed, values.filter { clean.contains($0.0) }, of: row, stored),
-            change(.conflict, values.filter { !clean.contains($0.0) }, of: row, stored),
-        ]
+        var conflict = change(.conflict, values.filter { !clean.contains($0.0) }, of: row, stored)
+        conflict.isEditedConflict = true
+        let parts = [change(.changed, values.filter { clean.contains($0.0) }, of: row, stored), conflict]
         return .changes(parts.filter { !$0.operation.fields.isEmpty })
     }
 

@@ -7,7 +7,7 @@ import Tabular
 package struct ChosenChanges: Sendable {
     /// Those of these lines.
     package var lines: Set<Int> = []
-    /// Every `conflict`. A record that has gone still needs its own choice.
+    /// Every conflict of edited cells. A row without a version, or whose record has gone, needs its own choice.
     package var hasAllConflicts: Bool = false
 
     /// None is chosen.
@@ -16,14 +16,14 @@ package struct ChosenChanges: Sendable {
     /// Whether the change is to be written.
     package func writes(_ change: RecordChange) -> Bool {
         guard change.kind.needsChoice else { return change.kind != .outdated }
-        return lines.contains(change.line) || hasAllConflicts && change.kind == .conflict
+        return lines.contains(change.line) || hasAllConflicts && change.isEditedConflict
     }
 }
 
 /// The changes of a plan in a temporary file, so that a later import sends exactly these. Owned by one task.
 ///
-/// The file has blocks of `length u32 | change …`, and a change is `kind u8 | line u64 | operation | operation`. The
-/// second operation carries the old values. Only the process that wrote the file reads it.
+/// The file has blocks of `length u32 | change …`, and a change is `kind u8 | line u64 | operation | operation |
+/// isEditedConflict u8`. The second operation carries the old values. Only the process that wrote the file reads it.
 package final class StoredChanges: RecordSource {
     private let input: InputFile
     private let chosen: ChosenChanges
@@ -44,6 +44,7 @@ package final class StoredChanges: RecordSource {
             body.write(UInt64(change.line))
             change.operation.encode(into: &body)
             WriteOperation(kind: .put, dataset: DatasetID(0), key: [], fields: change.old).encode(into: &body)
+            body.write(change.isEditedConflict)
         }
         var out = ByteWriter(capacity: body.count + 4)
         out.write32(body.bytes)
@@ -64,7 +65,7 @@ package final class StoredChanges: RecordSource {
                         RecordChange(
                             kind: RecordChange.Kind(rawValue: try reader.readUInt8()) ?? .outdated,
                             line: Int(clamping: try reader.readUInt64()), operation: try WriteOperation(from: &reader),
-                            old: try WriteOperation(from: &reader).fields))
+                            old: try WriteOperation(from: &reader).fields, isEditedConflict: try reader.readBool()))
                 }
                 return changes
             }

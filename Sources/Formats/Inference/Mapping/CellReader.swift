@@ -153,7 +153,8 @@ struct CellReader {
     }
 
     func isNull(_ text: UnsafeRawBufferPointer, _ kind: ValueKind?) -> Bool {
-        if Words.isNull(text) || kind != .string && kind != nil && Words.isNullOutsideTexts(text) { return true }
+        if Words.isNull(text), kind != .string || !reading.keepsNullTexts { return true }
+        if kind != .string && kind != nil && Words.isNullOutsideTexts(text) { return true }
         return reading.nulls.contains { $0.elementsEqual(text) }
     }
 

@@ -26,11 +26,14 @@ package enum TypedValues {
 
     /// A number as a file's cell may have it, with groups of digits or the sign of the đồng. Nil if it is none, or may
     /// mean two: `1.250` is 1250 only in a field that cannot have three places.
-    package static func number(_ text: String, for field: FieldDefinition) -> Value? {
+    ///
+    /// - Parameter hasDecimalComma: as the typist's language has. In a field with places, that sign never groups `1,250`.
+    package static func number(_ text: String, for field: FieldDefinition, hasDecimalComma: Bool) -> Value? {
         guard [.int64, .double, .decimal].contains(field.kind) else { return nil }
         return Array(text.utf8).withUnsafeBytes { bytes in
             let number = NumberText(AmountText(bytes.trimmed)?.number ?? bytes.trimmed)
             guard number.isNumber, !number.isAmbiguous || field.kind != .double && field.scale < 3 else { return nil }
+            if number.isAmbiguous, field.scale > 0, (number.lastSign == .comma) == hasDecimalComma { return nil }
             var column = Reading.Column(field.name, .field(field))
             column.decimal = !number.fitsComma || number.isAmbiguous && number.lastSign == .comma ? .point : .comma
             return try? CellReader(reading: Reading(columns: [])).value(.text, bytes.trimmed, for: field, in: column)

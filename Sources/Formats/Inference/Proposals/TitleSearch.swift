@@ -64,7 +64,7 @@ struct TitleSearch {
             let half: Header? = found.first { $0.rows.upperBound == top && $0.titles.first == "" && titled($0) == 1 }
             if used.count == 2, let half { return half }
             var start = (0...top).first { hasValues($0) || isRecordOfTexts($0) } ?? top
-            if numbersColumns(start), ColumnNumbering(texts[start])?.letters != 0 { start += 1 }
+            if start < rows.count - 1, numbersColumns(start), ColumnNumbering(texts[start])?.letters != 0 { start += 1 }
             return Header(rows: start..<start, titles: Array(repeating: "", count: width))
         }
         // A second table may have more columns than the first.

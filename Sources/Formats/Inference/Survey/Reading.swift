@@ -66,6 +66,8 @@ package struct Reading: Equatable, Sendable {
     var storedKeys: Set<[UInt8]> = []
     /// A withheld value is no reject, since its row is compared with the stored record.
     var keepsWithheld: Bool = false
+    /// `NULL` in a text field is a text, as it was in the clerk's workbook that has been saved as this file.
+    var keepsNullTexts: Bool = false
 
     package init(columns: [Column]) { self.columns = columns }
 

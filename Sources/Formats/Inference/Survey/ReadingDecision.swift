@@ -29,6 +29,7 @@ struct ReadingDecision {
         reading.nulls = options.nulls.map { Array($0.utf8) }
         try checkTexts()
         reading.columns = try columns()
+        reading.keepsNullTexts = reading.columns.contains { VersionColumn(heading: $0.name)?.fields != nil }
         sayForm()
         var decimals = DecimalDecision(survey, options, isOwn: isOwn)
         try decimals.decide(&reading.columns)

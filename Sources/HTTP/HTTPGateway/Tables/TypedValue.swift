@@ -7,9 +7,12 @@ package enum TypedValue {
     /// The value of a form's input: null if it is empty, and nil if it is no value of the field or may mean two.
     package static func value(_ typed: String, of field: FieldDefinition, in language: Language) -> Value? {
         guard !trimmed(typed).isEmpty else { return .null }
-        guard var text = read(typed, of: field, in: language) else { return nil }
-        if field.kind == .timestamp { text = String(literals(text, of: .timestamp).first.dropFirst().dropLast()) }
-        return try? Value(text: text, kind: field.kind, scale: field.scale)
+        guard let text = read(typed, of: field, in: language) else { return nil }
+        guard field.kind == .timestamp else { return try? Value(text: text, kind: field.kind, scale: field.scale) }
+        let minute = text.count > 10 ? text.dropFirst(11) : "00:00"
+        return TimestampText.parse("\(text.prefix(10))T\(minute):00Z").map {
+            .timestamp($0 - LocalDay.zoneMilliseconds)
+        }
     }
 
     /// The value in Kho's own notation; a timestamp as a day or a minute in Vietnam, `2026-12-31 08:00`. Nil if the

@@ -86,8 +86,8 @@ struct ChangeList: Sendable {
             sentences.append(
                 words.say("A missing one may have been erased at a person's request, or be outside your rights."))
         }
-        let lead = Markup.warning(sentences.joined(separator: " "))
-        let written = pages.number(plan.count(.conflict))
+        let lead: HTML = isForeign ? "" : Markup.warning(sentences.joined(separator: " "))
+        let written = pages.number(plan.editedConflicts)
         let allLabel = words.say("Write my values in all \(written) records that somebody else has changed")
         let all =
             offersAll ? controls.choices("all", [Controls.Choice(value: "mine", label: "<b>\(allLabel)</b>")]) : ""
@@ -95,14 +95,16 @@ struct ChangeList: Sendable {
         return "\(title)\(lead)\(all)\(group)\(onlyFirst(examples.count, of: count))"
     }
 
-    /// Other versions cannot promise that every value of a conflict is her own.
-    private var offersAll: Bool { check.knowsEditedCells && plan.count(.conflict) > 1 }
+    /// Versions of other rights do not tell who has changed a value.
+    private var isForeign: Bool { if case .otherRights? = check.origin { true } else { false } }
+
+    private var offersAll: Bool { plan.editedConflicts > 1 }
 
     /// What she has ticked among the `conflicts`.
     func chosen(_ data: FormData) -> ChosenChanges {
         var chosen = ChosenChanges()
         chosen.hasAllConflicts = offersAll && data["all"] == "mine"
-        let named = chosen.hasAllConflicts ? plan.examples(.gone) : plan.examples(.conflict, .gone)
+        let named = plan.examples(.conflict, .gone)
         chosen.lines = Set(data[all: "mine"].compactMap { Int($0) }).intersection(named.map(\.line))
         return chosen
     }
@@ -187,6 +189,7 @@ struct ChangeList: Sendable {
         case .new: words.say("New")
         case .changed: words.say("Changed")
         case .removed: words.say("To be deleted")
+        case .conflict where isForeign: words.say("Has other values")
         case .conflict: words.say("Written meanwhile")
         case .gone: words.say("Deleted meanwhile")
         case .outdated: words.say("Not edited, so not written")

@@ -9,6 +9,8 @@ import Reports
 struct FieldInput {
     /// A longer code list is typed, by code or by name.
     private static let optionsMax: Int = 5_000
+    /// Stands for a line break, which an input of one line cannot hold.
+    private static let lineBreak: String = "↵"
 
     let field: FieldDefinition
     /// Whether it must not be left empty.
@@ -21,12 +23,17 @@ struct FieldInput {
     func text(of value: Value?) -> String {
         if value == .withheld { return words.say("‹withheld›") }
         let isPlain = field.kind == .list || field.kind == .bool
-        return FormData.plain(isPlain ? value?.text ?? "" : Readable.value(value, in: words.language))
+        let text = isPlain ? value?.text ?? "" : Readable.value(value, in: words.language)
+        let lines = text.utf8.split(separator: 0x0A, omittingEmptySubsequences: false)
+        return lines.map { FormData.plain(String(decoding: $0, as: UTF8.self)) }.joined(separator: Self.lineBreak)
     }
 
     /// Nil if the text is no value of the field, or may mean two.
     func value(of text: String) -> Value? {
-        TypedValue.value(text, of: field, in: words.language) ?? TypedValues.number(text, for: field)
+        let text = text.replacing(Self.lineBreak, with: "\n")
+        if let value = TypedValue.value(text, of: field, in: words.language) { return value }
+        if field.kind == .date || field.kind == .timestamp { return try? TypedValues.value(text, for: field) }
+        return TypedValues.number(text, for: field, hasDecimalComma: words.language != .english)
     }
 
     func html(_ controls: Controls, _ codes: CodeTable) -> HTML {
@@ -41,7 +48,8 @@ struct FieldInput {
             return controls.group(name, label, buttons.choices(name, offering(choices, controls), type: "radio"))
         }
         guard field.kind == .string, let all = codes.codes(of: field.id, limit: Self.optionsMax) else {
-            return controls.privateLine(name, label, hint: hint)
+            let hasLines = controls.data[name].contains(Self.lineBreak)
+            return controls.privateLine(name, label, hint: hasLines ? words.say("↵ stands for a line break") : hint)
         }
         let options = all.map { ($0, codes.label(of: $0, in: field.id, inEnglish: words.language == .english)) }
         return controls.select(name, label, offering([("", words.say("(empty)"))] + options, controls))

@@ -53,7 +53,7 @@ struct RecordForm {
         }
         var sent = Submission(content: .row(row, VersionColumn(heading: data["column"])), purpose: purpose)
         sent.back = data["back"]
-        sent.form = (typed, dataset.importTerms?.lastErasure)
+        sent.form = (typed, dataset.importTerms)
         return submit(sent)
     }
 

@@ -19,14 +19,17 @@ struct Submission: Sendable {
     var purpose: RequestContext?
     /// The query of the table from which she has come.
     var back: String = ""
-    /// The inputs of the form, and `ImportTerms.lastErasure` when it was sent.
-    var form: (typed: TypedRecord, lastErasure: UInt64?)?
+    /// The inputs of the form, and her terms when it was sent.
+    var form: (typed: TypedRecord, terms: ImportTerms?)?
 
     var isFile: Bool { if case .file = content { true } else { false } }
 
-    /// What leads back to the form. After an erasure, that has none of the values which were stored.
+    /// What leads back to the form. After an erasure or a change of rights, that has none of the stored values.
     func typed(for dataset: DatasetDescription) -> TypedRecord? {
-        form.map { $0.lastErasure == dataset.importTerms?.lastErasure ? $0.typed : $0.typed.withOnlyEdits }
+        guard let (typed, terms) = form else { return nil }
+        let now = dataset.importTerms
+        return terms?.lastErasure == now?.lastErasure && terms?.versionKey == now?.versionKey
+            ? typed : typed.withOnlyEdits
     }
 
     /// For the disclosure log, which has the records that the check reads.

@@ -88,7 +88,7 @@ struct UpdateCheck: Sendable {
         if case .client(let error)? = outcome.failure { throw .problem(caller.problem(error)) }
         knowsEditedCells = origin == nil && rows.versionColumn?.fields != nil
         let examples = plan.examples(.new, .changed, .removed, .conflict, .gone)
-        codes = await CodeTable(of: dataset, by: caller.client).keeping(codesOf: examples)
+        if !examples.isEmpty { codes = await CodeTable(of: dataset, by: caller.client).keeping(codesOf: examples) }
         guard sent.removesOthers, outcome.progress.read > 0, outcome.progress.rejected == 0, let file,
             let keys = file.keys
         else { return }

@@ -159,7 +159,7 @@ struct ImportCommand: AsyncParsableCommand {
         }
         if summary.duplicates > 0 { tellWayPastDuplicates(dataset) }
         if dryRun { tellUnchecked(dataset) }
-        let hasConflicts = input.tellOfVersions(summary, isDryRun: dryRun)
+        let hasConflicts = input.tellOfVersions(summary, in: dataset, isDryRun: dryRun)
         if let difference {
             if let plan = difference.finish(summary, removal?.plan) { output.print(plan) }
         } else {
