@@ -95,6 +95,13 @@ import Testing
         #expect(try await stored("hai")["A1"] == ["theirs", "theirs"])
         try office.apply("{kind: dataset, code: khac, owner: owner, class: open, fields: [\(fields)]}")
         #expect(try imported(shifted.csv, "khac", "--dry-run").text.contains("exported from dataset hai"))
+
+        // Versions of other rights.
+        #expect(try imported(narrow.csv, "hai").text.contains("to write them, remove the column of versions"))
+        #expect(try imported(narrow.csv, "hai", "--diff", "-o", "csv").text.contains("conflict,2,A1,a,theirs,a"))
+        narrow.remove(column: 2)
+        #expect(try imported(narrow.csv, "hai").status == 0)
+        #expect(try await stored("hai")["A1"] == ["a", "theirs"])
     }
 
     @Test func inAnOlderWorkbookATickWritesOnlyHerOwnEditsOfARow() async throws {

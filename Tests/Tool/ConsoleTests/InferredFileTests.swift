@@ -48,6 +48,8 @@ struct InferredFile {
     private static let refused: Set<String> = [
         "json-list-cut-off.json", "long-codes-became-exponents.csv", "text-decoded-wrongly-once-is-taken.csv",
         "text-in-tcvn3-letters-is-taken.csv", "windows-1258.csv", "question-marks-in-windows-1252.csv",
+        "every-kind-of-cell.xls", "every-kind-of-cell.xlsx", "formula-without-a-result.xls", "last-row.xls",
+        "text-of-a-formula-saved-as-zero.xls",
     ]
     private static let rejected: [String: [Int]] = [
         "amount-shortened-by-excel.csv": [2], "comma-in-a-number-shifts-the-cells.csv": [3],
