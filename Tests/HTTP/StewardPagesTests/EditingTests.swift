@@ -243,7 +243,7 @@ import Testing
         #expect(waiting.text.contains("Mới →"))
         try office.cluster.command(["delete", "ho", key, "--erase", "--yes"], as: "owner")
         let page = try await clerk.get(waiting.path).html
-        #expect(!page.contains("Mới") && page.contains("deleted meanwhile"))
+        #expect(!page.contains("Mới") && page.contains("deleted meanwhile, or is outside your rights"))
         try await empty.check(["key": [key], "f1": ["Mới"]]).commit()
     }
 

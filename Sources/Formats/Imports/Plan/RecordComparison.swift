@@ -130,7 +130,7 @@ struct RecordComparison: Sendable {
     private func mistake(in edited: EditedRow, as kind: RecordChange.Kind) -> String? {
         let row = edited.row
         guard kind.needsChoice else { return nil }
-        if hasOnlyEdits, kind == .gone { return "the record was deleted meanwhile" }
+        if hasOnlyEdits, kind == .gone { return "the record was deleted meanwhile, or is outside your rights" }
         if hasOnlyEdits, row.version == nil { return "another record has this key already" }
         guard let own = versions.digest(of: row.key), downloadedKeys.contains(own) else { return nil }
         guard own != row.version?.key else {
