@@ -2,6 +2,7 @@ import Core
 import Glibc
 import Harness
 import Records
+import TestSupport
 import Testing
 
 /// Answers about the past in a folder of `kho start` that was put back, recovered, or stopped on a full disk.
@@ -39,6 +40,21 @@ import Testing
         for node in ["n1", "q1"] { #expect(audit.contains("\(node) started from a copy")) }
         try user.expect(user.run("disclosure", "verify"))
         #expect(try !user.run("cluster", "health").output.contains("DISCLOSURES"))
+    }
+
+    @Test func aRecoveryWarnsOfThePeriodInWhichNothingWasArchived() async throws {
+        let putBack = #"for n in n1 q1; do rm -r "$0/$n"; cp -a "$0.copy/$n" "$0/$n"; done"#
+        try user.expect(user.start())
+        _ = try restart(after: #"cp -a "$0" "$0.copy""#)
+        for key in 1...20 { try user.expect(user.run("put", "shops", "K\(key)", "owner=An")) }
+        for _ in 1...2 {
+            _ = try restart(after: putBack)
+            try await until("the alarm begins") { try user.run("cluster", "health").output.contains("lost history") }
+        }
+        try user.expect(user.run("stop", user.path))
+        let recovery = try user.expect(
+            user.run("node", "recover", "--config", user.path + "/n1.toml", "--cluster", "local"))
+        #expect(recovery.errors.contains("n1 has archived no writes since the cluster was put back"))
     }
 
     @Test func aRecoveryNamesTheAuditFilesThatItLeavesBehind() throws {

@@ -17,6 +17,8 @@ package struct GateAccount: Sendable {
     package private(set) var gaps: [Gap] = []
     /// How far a cluster that is founded now has taken each relative into account. It reads on after a gap.
     package private(set) var seen: [Descent.Relative]
+    /// A node that has stopped archiving when the data's cluster was put back. No file shows a second loss after that.
+    package private(set) var stoppedArchiver: String?
 
     /// Reads all pieces that follow the data. Blocks.
     ///
@@ -69,6 +71,7 @@ package struct GateAccount: Sendable {
             }
         }
         let isOwn = cluster.id == source.cluster
+        if isOwn, case .noted(let node, let end)? = cluster.fork, end.place == .folder { stoppedArchiver = node }
         let settled = isOwn ? [source.witness] : witnesses(in: descent, isSettled: true)
         let found = Histories(
             of: cluster, witnesses: settled + descents.flatMap { witnesses(in: $0, isSettled: false) },

@@ -57,6 +57,12 @@ extension GateAccount {
                 erasures and withdrawals of rights are repeated, and its other writes are not
                 """)
         }
+        guard let stoppedArchiver else { return }
+        StandardStreams.warn(
+            """
+            \(stoppedArchiver) has archived no writes since the cluster was put back: if it was put back a second \
+            time, repeat the erasures and revocations that were made in between
+            """)
     }
 }
 
