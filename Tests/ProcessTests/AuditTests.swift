@@ -35,6 +35,24 @@ extension ProcessTests {
         return [text("principal"), text("method"), text("target"), text("outcome")].joined(separator: " ")
     }
 
+    @Test func aDeletionNamesTheAgreementsThatGoWithIt() throws {
+        let user = try StartedFolder()
+        let file = user.home.path + "/old.yaml"
+        try Files.write(
+            """
+            - {kind: agency, code: merged}
+            - {kind: agreement, code: old-1, dataset: shops, consumerAgency: merged, actions: [get],
+               fields: [name], purpose: p}
+
+            """, to: file)
+        try user.expect(user.start())
+        try user.expect(user.run("apply", "-f", file))
+        try user.expect(user.run("agreement", "revoke", "old-1"))
+        try user.expect(user.run("agency", "delete", "merged", "--yes"))
+        let rows = try user.expect(user.run("audit", "-o", "csv")).output.split(whereSeparator: \.isNewline)
+        #expect(rows.last { $0.contains("- agency") }?.contains("agreement old-1") == true)
+    }
+
     @Test func everyActLeavesALine() async throws {
         let world = try await World.ready()
         let mark = Hex.encode(SystemRandom.bytes(4))

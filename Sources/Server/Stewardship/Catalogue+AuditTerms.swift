@@ -4,14 +4,16 @@ import Records
 
 extension Catalogue {
     /// What a change has made of its object, for the audit file: all that decides rights, and no free text. Values that
-    /// may be a record's or a credential's are `?`. Nil if the object is unchanged.
+    /// may be a record's or a credential's are `?`. The agreements that were deleted with the object follow it. Empty
+    /// if the object is unchanged.
     ///
     /// - Parameter members: those of an agreement's group on which a verb has decided.
-    package func auditTerms(after result: CatalogueResult, members: [String]? = nil) -> Document? {
-        guard result.effect != .unchanged else { return nil }
+    package func auditTerms(after result: CatalogueResult, members: [String]? = nil) -> [Document] {
+        guard result.effect != .unchanged else { return [] }
         var terms: [Document.Member] = [.init("object", .string("\(result.kind.name) \(result.code)"))]
         guard let whole = documentWithMeta(of: result.kind, code: result.code) else {
-            return .object(terms + [.init("deleted", true)])
+            return [.object(terms + [.init("deleted", true)])]
+                + result.deletedAgreements.map { ["object": .string("agreement \($0)"), "deleted": true] }
         }
         for member in whole.members ?? [] {
             var value: Document = member.value
@@ -38,7 +40,7 @@ extension Catalogue {
         if let pause = whole["meta"]?["pause"] {
             terms.append(.init("pause", .object(pause.members(named: ["from", "until"]))))
         }
-        return .object(terms)
+        return [.object(terms)]
     }
 
     /// The condition with `?` for each literal that is compared with a field which is not public.

@@ -47,7 +47,7 @@ struct DryRun: Sendable {
             members.append(.init("warnings", [.string(warning)]))
         }
         (answer, isUnchanged) = (.object(members), result.isUnchanged)
-        terms = result.results.compactMap { copy.auditTerms(after: $0, members: command.members) }
+        terms = result.results.flatMap { copy.auditTerms(after: $0, members: command.members) }
         if case .steward(let agency) = asker, !command.takesAway { throttled = agency } else { throttled = nil }
     }
 

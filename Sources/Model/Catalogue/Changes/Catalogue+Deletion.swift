@@ -137,8 +137,9 @@ extension Catalogue {
         var result = CatalogueResult(effect: .deleted, kind: kind, code: code, stored: nil)
         result.removed = [Self.key(kind, number)] + agreements.map { Self.key(.agreement, $0.id.rawValue) }
         result.alsoStored = withdrawn
+        result.deletedAgreements = agreements.map(\.code)
         if !agreements.isEmpty {
-            let codes = agreements.map(\.code).joined(separator: ", ")
+            let codes = result.deletedAgreements.joined(separator: ", ")
             result.notes = [CatalogueNote(kept: "agreements that were over", reason: "deleted with it: \(codes)")]
         }
         return result

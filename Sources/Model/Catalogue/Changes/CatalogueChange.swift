@@ -70,6 +70,8 @@ package struct CatalogueResult: Equatable, Sendable {
     package var alsoStored: [(key: [UInt8], value: [UInt8])] = []
     /// What the document asked for and did not get, and what went with an object.
     package var notes: [CatalogueNote] = []
+    /// The codes of the agreements that were deleted with the object.
+    package var deletedAgreements: [String] = []
 
     package static func == (a: CatalogueResult, b: CatalogueResult) -> Bool {
         a.effect == b.effect && a.kind == b.kind && a.code == b.code

@@ -136,7 +136,7 @@ extension AdminService {
                 if change.verb == .approve, let warning = before.agreement(code: result.code)?.approvalWarning {
                     warnings.append(warning)
                 }
-                if !isDryRun, let terms = changed.auditTerms(after: result) { plan.terms.append(terms) }
+                if !isDryRun { plan.terms += changed.auditTerms(after: result) }
                 var difference = CatalogueDifference(result, from: before, to: changed, at: state.time)
                 if change.verb == .apply, result.effect != .created { difference.addKept(change.document, in: changed) }
                 plan.steps.append(

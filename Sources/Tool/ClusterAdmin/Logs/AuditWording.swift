@@ -51,9 +51,12 @@ package enum AuditWording {
     /// The shown terms as JSON.
     package static func terms(of row: Document) -> [String] { shownTerms(of: row).map { JSONWriter.compact($0) } }
 
-    /// The terms of an act that has no list of differences, and those of agreements.
+    /// The terms of an act that has no list of differences, and those of agreements, also if they went with the target.
     private static func shownTerms(of row: Document) -> [Document] {
-        (row["terms"]?.array ?? []).filter { row["changes"]?.array == nil || $0["actions"] != nil }
+        (row["terms"]?.array ?? []).filter {
+            row["changes"]?.array == nil || $0["actions"] != nil
+                || $0["deleted"] != nil && $0["object"] != row["target"]
+        }
     }
 
     /// `KIND CODE CHANGE [EFFECT [DETAIL]]`, or `and 20 more` after the last that the file holds.
