@@ -109,6 +109,8 @@ extension ProcessTests {
         let behind = try cluster.run(["disclosure", "verify", "--files", copy])
         #expect(behind.status == 0 && behind.errors.contains("later marks not in it"), "\(behind.errors)")
         #expect(try await succeed("disclosure", "search", "--files", copy).contains("KEY-2"))
+        let open = try json(try await succeed("disclosure", "search", "--files", copy, "-o", "json"))
+        #expect(open["warnings"]?.array?.first?["reason"]?.string?.hasPrefix("\(name) was still open") == true)
         let foreign = shown.folder + "/foreign"
         _ = try shell("mkdir \(foreign) && cp \(copy)/\(name) \(foreign)/0000000000000001-000001.jsonl")
         let unmarked = try cluster.run(["disclosure", "verify", "--files", foreign])

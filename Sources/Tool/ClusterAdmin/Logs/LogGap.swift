@@ -36,6 +36,17 @@ package struct LogGap: Sendable {
         loss = views.compactMap(\.loss).distinct.first
     }
 
+    /// A warning for each file of a copy that may lack its last lines. A quiet log has no journal, so this is no gap.
+    package static func openFiles(of copy: LogFolder) -> [LogGap] {
+        copy.openFilesWithoutJournal.map { file in
+            let reason =
+                "\(file.name) was still open; after a power cut, its last lines may be only in its .journal file"
+            var gap = LogGap(node: copy.path, reason: reason)
+            gap.isWarning = true
+            return gap
+        }
+    }
+
     /// Whether `reason` names days and a cause, and no later search can close the gap.
     package var isFinal: Bool { loss != nil && !isSilence }
 

@@ -102,8 +102,9 @@ struct DisclosureCommand: ParsableCommand {
             let gaps: [LogGap]
             var unsearched: [UnsearchedDataset]?
             if let files {
-                let search = LogSearch(query, in: try DisclosureCommand.folder(files), showsAll: true, marked: nil)
-                let noted: [LogGap] = try ExtractionNote(in: files)?.gaps(on: query.days) ?? []
+                let copy = try DisclosureCommand.folder(files)
+                let search = LogSearch(query, in: copy, showsAll: true, marked: nil)
+                let noted = try ExtractionNote(in: files)?.gaps(on: query.days) ?? LogGap.openFiles(of: copy)
                 gaps = noted + search.run(at: files) { StandardStreams.write(pages.take($0)) }
             } else {
                 let logs = try await nodes.logs()
@@ -289,13 +290,6 @@ struct DisclosureCommand: ParsableCommand {
         }
         guard !folder.files.isEmpty else {
             throw .file("there is no file of a disclosure log in \(path)", remedy: remedy)
-        }
-        // The files of an archive come with a note of where they end.
-        if (try? ExtractionNote(in: path)) == nil {
-            for file in folder.openFilesWithoutJournal {
-                StandardStreams.warn(
-                    "\(file.name) was still open; after a power cut, its last lines may be only in its .journal file")
-            }
         }
         return folder
     }
