@@ -67,8 +67,13 @@ def excuse(failure, case, response):
         return "an empty by is none" if re.findall(r"violates `(\w+)`", failure.message) == ["enum"] else None
     if failure.code == INVALID_BUT_TAKEN and case.path.endswith("/files"):
         broken = re.findall(r"violates `(\w+)`(?: at (\S+))?", failure.message)
-        is_lost = broken and all(rule == "type" or place == "/properties/file" for rule, place in broken)
-        return "a form has no types: a number is text, and a list is a repeated option" if is_lost else None
+        options = case.body if isinstance(case.body, dict) else {}
+        empty = [name for name, value in options.items() if value in ("", [""])]
+        is_lost = broken and all(
+            rule == "type" or place == "/properties/file" or place.removesuffix("/items").split("/")[-1] in empty
+            for rule, place in broken
+        )
+        return "a form has no types: numbers are text, lists are repeated, empty is unset" if is_lost else None
     if failure.code == INVALID_BUT_TAKEN:
         broken = re.findall(r"violates `(\w+)`(?: at (\S+))?", failure.message)
         is_by_coverage = failure.message.rstrip().endswith("in body - fields -> money: Incorrect type")

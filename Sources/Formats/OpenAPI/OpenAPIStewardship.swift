@@ -20,15 +20,15 @@ struct OpenAPIStewardship {
         let list = Self.get("getAgreements", "The agreements of the steward's agency", [dataset, after], "Agreements")
         let one = Self.get("getAgreement", "One agreement of the steward's agency", [], "Agreement")
         var paths: [Document.Member] = [
-            .init("/catalogue", ["get": catalogue]), .init("/agreements", ["get": list, "post": Self.post(.propose)]),
+            .init("/catalogue", ["get": catalogue]), .init("/agreements", ["get": list, "post": post(.propose)]),
             .init("/agreements/{agreement}", ["parameters": [Self.agreementCode], "get": one]),
         ]
         for verb in Self.verbs(on: .agreement) {
-            let item: Document = ["parameters": [Self.agreementCode], "post": Self.post(verb)]
+            let item: Document = ["parameters": [Self.agreementCode], "post": post(verb)]
             paths.append(.init("/agreements/{agreement}/\(verb.word)", item))
         }
         for verb in Self.verbs(on: .dataset) {
-            let item: Document = ["post": Self.post(verb)]
+            let item: Document = ["post": post(verb)]
             paths.append(.init("/datasets/{dataset}/\(verb.word)", OpenAPIService.withDatasetParameter(item)))
         }
         return paths + [
@@ -79,12 +79,17 @@ struct OpenAPIStewardship {
         Part.operation(id, words, parameters, Part.answer(words, "application/json", Part.reference(answer)))
     }
 
-    private static func post(_ verb: StewardVerb) -> Document {
+    private func post(_ verb: StewardVerb) -> Document {
         let id: String = verb.word + (verb.subject == .agreement ? "Agreement" : "Dataset")
-        let (summary, body) = labels(of: verb)
+        let (summary, body) = Self.labels(of: verb)
+        var schema = Part.reference(body).members ?? []
+        // These share the schema of `suspend`, whose name generated clients have. 3.0 allows nothing beside `$ref`.
+        if [.withdraw, .review, .confirm].contains(verb), edition == .three1 {
+            schema.append(.init("not", ["required": ["members"]]))
+        }
         return Part.operation(
             id, summary, [], Part.answer("What became of it", "application/json", Part.reference("Decision")),
-            body: ["application/json": ["schema": Part.reference(body)]])
+            body: ["application/json": ["schema": .object(schema)]])
     }
 
     private static var preview: Document {

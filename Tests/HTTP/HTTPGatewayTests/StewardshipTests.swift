@@ -171,7 +171,8 @@ import Testing
 @Suite struct StewardRouteTests {
     @Test func everyVerbIsDescribedWithTheMembersThatItTakes() throws {
         var verbs: Set<StewardVerb> = []
-        for path in DescribedService.document["paths"]?.members ?? [] {
+        let document = OpenAPIService(url: "https://example.vn", tokenHeader: "Authorization").document(.three1)
+        for path in document["paths"]?.members ?? [] {
             guard let route = StewardRoute(path.name.split(separator: "/").map(String.init)) else { continue }
             let methods = (path.value.members ?? []).map { $0.name.uppercased() }.filter { $0 != "PARAMETERS" }
             #expect(methods == route.methods.map(\.rawValue))
@@ -183,11 +184,10 @@ import Testing
             }
             verbs.insert(verb)
             let body = try #require(path.value["post"]?["requestBody"]?["content"]?["application/json"]?["schema"])
+            let barred = body["not"]?["required"]?.array?.compactMap(\.string) ?? []
             let members = DescribedService.resolved(body)["properties"]?.members?.map(\.name)
-            // Released documents give these the schema of `suspend`, and generated clients have a class of its name.
-            let described: StewardVerb = [.withdraw, .review, .confirm].contains(verb) ? .suspend : verb
-            #expect(described == verb || Set(described.members) == Set(verb.members + [.members]), "\(path.name)")
-            #expect(members?.sorted() == described.members.map(\.rawValue).sorted(), "\(path.name)")
+            let allowed = members?.filter { !barred.contains($0) }
+            #expect(allowed?.sorted() == verb.members.map(\.rawValue).sorted(), "\(path.name)")
         }
         #expect(verbs == Set(StewardVerb.allCases))
     }
