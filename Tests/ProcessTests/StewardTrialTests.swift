@@ -1,3 +1,4 @@
+import Glibc
 import Harness
 import Testing
 
@@ -46,6 +47,15 @@ import Testing
         let again: CommandResult = try user.expect(start())
         #expect(again.errors.contains("could get access to your datasets: rieng"), "\(again.errors)")
         #expect(try page(first[0] + "agreements").contains(code))
+    }
+
+    @Test func theAdviceAfterAFailureStartsThePagesAgain() async throws {
+        _ = try user.launch("--stewards")
+        try await user.wait(for: "Pages for stewards")
+        let pages = user.children.first { (try? Files.text("/proc/\($0)/cmdline"))?.contains("stewards.toml") == true }
+        kill(try #require(pages), SIGKILL)
+        try await user.wait(for: "remove the cause")
+        #expect(user.said.hasSuffix(" --stewards\n"), "\(user.said)")
     }
 
     /// Another loopback address stands for that of a container.

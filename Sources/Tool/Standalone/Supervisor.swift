@@ -100,9 +100,11 @@ final class Supervisor {
         var details: [Message] = lines.suffix(Self.shownLines).map { .verbatim(String(decoding: $0, as: UTF8.self)) }
         if let fullDisk { details.append(fullDisk) }
         details += MemoryLimits.suspects(ofStatus: child.process.wait())
+        let option = children.contains { $0.name == StewardTrial.name } ? " --stewards" : ""
+        let start = Message.verbatim(folder.command("start").description + option)
         return CommandError(
             ErrorCode.unavailable.rawValue,
             "\(child.name) has ended with status \(child.process.wait()); the last lines of \(child.log):",
-            details: details, remedy: "remove the cause, then \(folder.command("start"))")
+            details: details, remedy: "remove the cause, then \(start)")
     }
 }
