@@ -7,7 +7,7 @@ import Wire
 
 /// Duties and sums of reads come in one frame.
 @Suite struct AnswerSizeTests {
-    /// The rows that docs/reference/limits.md gives with the longest codes and names, and a number that is too large.
+    /// The rows that docs/reference/sharing.md gives with the longest codes and names, and a number that is too large.
     @Test func theManualsNumbersOfRowsFit() {
         let long = String(repeating: "x", count: Limits.nameBytes)
         var (duty, sum) = (Duty(), UsageSum())
