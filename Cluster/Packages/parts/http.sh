@@ -38,7 +38,7 @@ expect test ${#targets[@]} = 4
 for target in "${targets[@]}"; do
     expect curl --silent --fail "http://$target/metrics"
     said kho_http_certificate_end
-    ends_with 22 curl --silent --fail "http://$target/readyz"
+    expect curl --silent --fail "http://$target/readyz"
 done
 
 say "a steward signs in"
