@@ -63,11 +63,12 @@ def excuse(failure, case, response):
         return "nginx itself refuses TRACE, without Allow"
     if failure.code == INVALID_BUT_TAKEN and is_bad_field_under_false_condition(failure, response):
         return "a condition is evaluated before the content (RFC 9110, 13.2.1)"
-    if failure.code == INVALID_BUT_TAKEN and re.search(r"/count\?(.*&)?by=(&|$)", response.request.url):
+    options = case.body if isinstance(case.body, dict) else {}
+    has_empty_by = re.search(r"/count\?(.*&)?by=(&|$)", response.request.url) or options.get("by") == ""
+    if failure.code == INVALID_BUT_TAKEN and has_empty_by:
         return "an empty by is none" if re.findall(r"violates `(\w+)`", failure.message) == ["enum"] else None
     if failure.code == INVALID_BUT_TAKEN and case.path.endswith("/files"):
         broken = re.findall(r"violates `(\w+)`(?: at (\S+))?", failure.message)
-        options = case.body if isinstance(case.body, dict) else {}
         empty = [name for name, value in options.items() if value in ("", [""])]
         is_lost = broken and all(
             rule == "type" or place == "/properties/file" or place.removesuffix("/items").split("/")[-1] in empty
