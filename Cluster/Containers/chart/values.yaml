@@ -1,5 +1,5 @@
 # Push the release's image to a registry of your own, and name it here.
-image: localhost/kho:0.8.0
+image: localhost/kho:0.9.0
 
 # Whether the volumes are encrypted. "required" checks that, "external" takes your word for it, and "none" accepts plain
 # disks.

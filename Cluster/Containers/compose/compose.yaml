@@ -2,7 +2,7 @@
 name: kho
 
 x-container: &container
-  image: ${IMAGE:-localhost/kho:0.8.0}
+  image: ${IMAGE:-localhost/kho:0.9.0}
   pull_policy: never
   read_only: true
   cap_drop: [ALL]

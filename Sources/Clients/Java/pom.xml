@@ -4,7 +4,7 @@
 
   <groupId>vn.kho</groupId>
   <artifactId>kho</artifactId>
-  <version>0.8.0</version>
+  <version>0.9.0</version>
 
   <name>Kho client</name>
   <description>Client of Kho, a replicated key-value store, over the protocol KHO/1</description>

@@ -76,12 +76,19 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - The last step of a build says that it is the last (`checksBuildEnds`).
     package static let seven = Level(rawValue: 7)
 
+    /// From release 0.9.0 on:
+    /// - A key is as sensitive as its parts, and a principal can be `limited`.
+    /// - A member that was withdrawn from one agreement waits in the next, and letters about members stay with them.
+    /// - Query nodes reserve shares of daily limits.
+    /// - A cluster that may have forgotten a withdrawal is closed.
+    package static let eight = Level(rawValue: 8)
+
     /// The newest level that this build knows.
-    package static let newest = seven
+    package static let newest = eight
 
     /// The first release that knows the level; nil for a level that this build does not know.
     package var release: String? {
-        let releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0"]
+        let releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"]
         return Int(rawValue) < releases.count ? releases[Int(rawValue)] : nil
     }
 
