@@ -87,6 +87,7 @@ enum Main {
             } else {
                 try command.run()
             }
+            guard CommandResult.completeness.isComplete else { throw ExitCode(ExitStatus.checkFailed.rawValue) }
         } catch {
             Ending.end(with: error)
         }

@@ -13,8 +13,13 @@ package enum StandardStreams {
     package static func tell(_ message: Message) { write(shown(message) + "\n", to: STDERR_FILENO) }
     /// Writes such a line after `kho: `.
     package static func note(_ message: Message) { tell("kho: \(message)") }
-    /// Writes such a line after `kho: warning: `.
+    /// Writes such a line after `kho: warning: `. A warning is advice: it neither doubts the result nor precedes harm.
     package static func warn(_ message: Message) { tell("kho: warning: \(message)") }
+    /// Writes such a line after `kho: incomplete: `, and adds the reason to the command's result.
+    package static func doubt(_ reason: Message) {
+        CommandResult.add(reason)
+        tell("kho: incomplete: \(reason)")
+    }
     /// Writes a question after `kho: `. The answer is typed in the same line.
     package static func prompt(_ message: Message) { write("kho: \(shown(message)) ", to: STDERR_FILENO) }
     /// Writes a line to the standard output, where most is data.
