@@ -43,6 +43,7 @@ groups:
             {{- if eq $alarm "DAMAGED" }}its state is damaged, and it cannot rebuild it from another node
             {{- else if eq $alarm "DISPUTED" }}its state differs from a voter's, and no majority says which is right
             {{- else if eq $alarm "ARCHIVE" }}it cannot write its archive
+            {{- else if eq $alarm "CLOSED" }}the cluster shows no record, since it may have lost erasures and revocations
             {{- else if eq $alarm "LOW_SPACE" }}its disk or its state is nearly full
             {{- else if eq $alarm "OUT_OF_SPACE" }}its disk or its state is full, and it waits for space
             {{- else if eq $alarm "CLOCK" }}the clocks disagree with each other or with the log's time

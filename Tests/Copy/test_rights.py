@@ -153,6 +153,8 @@ class Restored(Case):
         cluster.kho("node restore last.kho --key backup.key --config n1.toml")
         cluster.revive()
         until(lambda: cluster.kho(f"member add --learner {cluster.listen['q1']['admin']}", check=False))
+        self.copy(DELETE, status=69)
+        cluster.kho("cluster open --accept-loss")
         self.copy(DELETE, status=77)
         self.assertEqual(len(self.rows()), 7)
         cluster.kho(f"agreement approve {self.code}-a")

@@ -70,6 +70,7 @@ extension ProcessTests {
         }
         _ = try await members.succeed(["member", "promote", "n2"])
         _ = try await members.succeed(["cluster", "verify", "--timeout", "20s"])
+        _ = try await members.succeed(["cluster", "open", "--accept-loss"])
         let reader = try client()
         defer { reader.close() }
         for start in stride(from: 0, to: keys.count, by: 1_000) {

@@ -74,7 +74,9 @@ extension ProcessTests {
             let health = try kho(["cluster", "health"])
             return health.status == 2 && health.output.contains("of a history that the cluster lost")
         }
-        try await small.succeed(["get", "dan", "N1"], as: "so")
+        try await wait(for: "the closing", seconds: 30) {
+            try await small.run(["get", "dan", "N1"], as: "so", seconds: 60).errors.contains("KHO-5007")
+        }
         try await wait(for: "the gap in the log", seconds: 30) {
             try kho(["disclosure", "search", "--dataset", "dan"]).errors.contains("n1 started from a copy")
         }
@@ -100,6 +102,7 @@ extension ProcessTests {
         try #require(recovered.status == 0, "\(recovered.errors)")
         #expect(recovered.output.contains(/"erased": ?1/) && recovered.output.contains(/"records": ?2/))
         #expect(recovered.errors.contains("has another history"))
+        #expect(recovered.output.contains(/"closed": ?false/))
         try cluster.start("n1")
         let fetched = ArchiveFolder(near + "/fetched").series(
             of: "n1", cluster: try #require(ClusterID(id)), in: .pieces)

@@ -204,6 +204,20 @@ import Testing
         try restart(after: #"cp -a "$0" "$0.copy""#)
         try kho("put people k1000 so=s1000 name=lost --context owner")
         try restart(after: #"cp -a "$0.copy/." "$0""#)
+        var health = ""
+        try await wait(for: "the closing", seconds: 30, saying: { health }) {
+            health = try user.run("cluster", "health").output
+            return health.contains("the cluster is closed")
+        }
+        #expect(health.contains("erasures and revocations are undone"))
+        #expect(health.contains("kho node recover"))
+        for line in ["archive writes --dataset people", "archive list", "archive verify"] {
+            #expect(try kho(line, status: 2).errors.contains("a history that the cluster has lost"))
+        }
+        try kho("cluster open --accept-loss")
+        // The start takes the first backup of the new history.
+        try restart(after: "true")
+        try await waitForHealthyArchive()
         // Two records in different batches exchange their numbers, and a later record takes the number of a third.
         let moved: [Int: Int] = [1_000: 1_599, 1_599: 1_000, 1_300: 1]
         let rows: [String] = (1_000...1_599).map { "k\($0),s\(moved[$0] ?? $0),wrong\n" }
@@ -212,23 +226,12 @@ import Testing
         let first: Int64 = try #require(wrong["first_index"]?.int), last: Int64 = try #require(wrong["last_index"]?.int)
         try kho("put people new so=s1300 --context owner")
         let undo: String = "dataset undo people --since \(first) --until \(last) --change-at-most 600 --context owner"
-        for line in [undo, "archive writes --dataset people", "archive list", "archive verify"] {
-            #expect(try kho(line, status: 2).errors.contains("a history that the cluster has lost"))
-        }
-        let health: String = try kho("cluster health", status: 2).output
-        #expect(health.contains("erasures and revocations are undone"))
-        #expect(health.contains("kho node recover"))
-
-        try restart(after: #"mv "$0/archive" "$0/archive.lost""#)
-        try await waitForHealthyArchive()
-        // A stop closes the first piece, which has all that the log still had.
-        try restart(after: "true")
         let done: Document = try json(undo, status: 2)
         #expect(["restored", "rejected"].map { done[$0]?.int } == [599, 1])
+        try kho("archive verify")
         try user.expect(user.run("stop", user.path))
         let recovery = "node recover --config data/n1.toml --cluster local"
-        #expect(try kho(recovery, status: 2).errors.contains("only one of them is in reach"))
-        #expect(try kho(recovery + " --archive data/archive.lost").errors.contains("its first backup"))
+        #expect(try kho(recovery).errors.contains("has another history"))
     }
 
     /// The nodes' files that contain the text.

@@ -29,13 +29,12 @@ for code in tt-2026-014 tt-2026-015; do until_done kho agreement revoke $code; d
 as owner delete ho-kinh-doanh 2400000002 --erase --yes >"$scratch/last" 2>&1 || said "this key is erased"
 until_done has_stored n1 "$(applied_index)"
 
-say "all machines are put back, find that out, and go on serving"
+say "all machines are put back, find that out, and close the cluster"
 for name in "${six[@]}"; do power_off "$name"; done
 copy_disks .snapshot ''
 power_on "${six[@]}"
 until_done knows_lost_history
-until_done is_shown
-until_done as owner put ho-kinh-doanh 2400009999 name="After the snapshot" commune=viet-yen
+until_done eval '! is_shown && grep -q KHO-5007 "$scratch/last"'
 ends_with 2 kho cluster health
 for name in n1 q1; do until_done has_sent_all $name; done
 until_done stored '/ends/pieces/*/n1~*'
@@ -45,7 +44,7 @@ has_logged n1 "a history that the cluster has lost" || failed "the drill does no
 say "kho restore keeps the present data, and repeats what the lost history has taken away"
 shown kho restore --cluster bac-giang
 said "has another history"
-expect as owner get ho-kinh-doanh 2400009999
+expect as owner get ho-kinh-doanh 2400000001
 ! as owner get ho-kinh-doanh 2400000002 >"$scratch/last" 2>&1 || failed "the erased record is back"
 said "has no record"
 ! is_shown || failed "the revoked right is back"

@@ -195,6 +195,13 @@ package final class AccessPlan: Sendable {
             level: level, pausing: pausing, policyIndex: heeding == .all ? catalogue.policyIndex : LogIndex(.max))
     }
 
+    /// The plan of a reader in a closed cluster. It has no right, not even the owner's.
+    static func closed(for principal: Principal, dataset: Dataset, in catalogue: Catalogue) -> AccessPlan {
+        AccessPlan(
+            principal: principal, dataset: dataset, in: catalogue, grants: [], terms: [], validUntil: nil,
+            level: .newest, pausing: Pausing(), policyIndex: catalogue.policyIndex)
+    }
+
     /// Whether every registered system sees the dataset's records, at the least their keys. A class that shows no field
     /// shows no record; but a code list is there for its keys.
     package static func showsEverybody(_ dataset: Dataset, level: Level = .newest) -> Bool {

@@ -17,8 +17,14 @@ package struct PlanCache {
     private var dropped: [AccessPlan] = []
     /// See `AccessPlan.compile`.
     private var horizon: LogTime = .zero
+    private let isForApplying: Bool
 
-    package init(limit: Int = 10_000) { self.limit = limit }
+    /// - Parameter isForApplying: otherwise no plan has any right while the cluster is closed. Applying needs the
+    ///   owner's rights for erasures, and refuses all other writes itself.
+    package init(limit: Int = 10_000, isForApplying: Bool = false) {
+        self.limit = limit
+        self.isForApplying = isForApplying
+    }
 
     /// Compiles by this horizon from now on; `.zero` while the log's time does not lag. Only for readers. A change
     /// drops the plans that depend on a time.
@@ -65,8 +71,10 @@ package struct PlanCache {
             last = nil
             return nil
         }
-        let plan = AccessPlan.compile(
-            for: principal, dataset: dataset, in: catalogue, at: time, level: level, horizon: horizon)
+        let plan: AccessPlan =
+            catalogue.isClosed && !isForApplying
+            ? .closed(for: principal, dataset: dataset, in: catalogue)
+            : .compile(for: principal, dataset: dataset, in: catalogue, at: time, level: level, horizon: horizon)
         if plans.count >= limit {
             for old in plans.values { drop(old) }
             plans.removeAll(keepingCapacity: true)

@@ -26,6 +26,10 @@ package struct Catalogue: Equatable, Sendable {
     private(set) var revokedBefore: [CertificateName: Int64] = [:]
     /// Nil in a cluster that has no deadlines and publishes nothing.
     package private(set) var rules: Rules?
+    /// The losses that have closed the cluster, the oldest first.
+    var closings: [Closing] = [] { didSet { isClosed = closings.contains { !$0.isAccepted } } }
+    /// Whether the cluster shows no record. It is stored, since every write asks.
+    package private(set) var isClosed: Bool = false
     /// What deletions have taken away, by `Withdrawal.name`. No object has the code of one.
     var withdrawals: ShardedMap<[UInt8], Withdrawal> = ShardedMap()
     /// Who has which identity.
@@ -165,7 +169,17 @@ package struct Catalogue: Equatable, Sendable {
         out.write(nextID)
         out.write16(clusterName)
         out.write16(tokenKey)
+        for closing in closings { closing.encode(into: &out) }
         return out.bytes
+    }
+
+    private mutating func readMeta(_ reader: inout ByteReader) throws(DecodingError) {
+        try reader.expectFormat()
+        policyIndex = LogIndex(try reader.readUInt64())
+        nextID = try reader.readUInt32()
+        clusterName = try reader.readString16()
+        tokenKey = try reader.copiedBytes16()
+        while level.knowsClosings, !reader.isAtEnd { closings.append(try Closing(from: &reader)) }
     }
 
     /// From what the store holds, in the order of the keys: kind u8, then the object's number u32; key `metaKey` first.
@@ -173,12 +187,7 @@ package struct Catalogue: Equatable, Sendable {
         self.level = level
         for (key, value) in entries {
             if key == Self.metaKey {
-                (policyIndex, nextID, clusterName, tokenKey) = try value.reading { reader throws(DecodingError) in
-                    try reader.expectFormat()
-                    return (
-                        LogIndex(try reader.readUInt64()), try reader.readUInt32(), try reader.readString16(), try reader.copiedBytes16()
-                    )
-                }
+                try value.reading { reader throws(DecodingError) in try readMeta(&reader) }
                 continue
             }
             if key.first == Withdrawal.keyByte {

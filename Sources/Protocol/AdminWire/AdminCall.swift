@@ -28,6 +28,7 @@ package struct AdminCall<Request: AdminRequestBody, Answer: AdminValue>: Sendabl
     package static var clusterRescan: AdminCall<RescanRequest, RescanStatus> { .init(.clusterRescan) }
     package static var clusterConfigure: AdminCall<ConfigureRequest, ConfigureAnswer> { .init(.clusterConfigure) }
     package static var clusterUpgrade: AdminCall<UpgradeRequest, UpgradeAnswer> { .init(.clusterUpgrade) }
+    package static var clusterOpen: AdminCall<OpenRequest, OpenAnswer> { .init(.clusterOpen) }
 
     package static var memberList: AdminCall<NoBody, [ClusterMember]> { .init(.memberList) }
     package static var memberAdd: AdminCall<AddMemberRequest, AddMemberAnswer> { .init(.memberAdd) }

@@ -21,6 +21,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     case clusterRescan = "cluster.rescan"
     case clusterConfigure = "cluster.configure"
     case clusterUpgrade = "cluster.upgrade"
+    case clusterOpen = "cluster.open"
     case memberList = "member.list"
     case memberAdd = "member.add"
     case memberPromote = "member.promote"
@@ -66,7 +67,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
             .changesIdempotently
         case .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup, .clusterGenesis, .clusterConfigure, .clusterUpgrade,
             .memberPromote, .memberRemove, .memberReplace, .memberTransfer, .catalogueApply, .catalogueChange,
-            .stewardship:
+            .stewardship, .clusterOpen:
             .changes
         }
     }
@@ -91,7 +92,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
             .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
             .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck,
             .stewardship, .nodeAudit, .nodeBackupEnd, .nodePosition, .disclosureSearch, .disclosureUsage,
-            .disclosureMarks, .disclosureRecord, .nodeRewrite, .nodeFence, .nodeRequests,
+            .disclosureMarks, .disclosureRecord, .nodeRewrite, .nodeFence, .nodeRequests, .clusterOpen,
             .disclosureVerify, .disclosureMark, .indexList, .indexExplain, .indexAdvise, .datasetQuality:
             false
         }

@@ -124,6 +124,8 @@ extension NodeStatus {
         package var copiedMembers: [Int64]?
         /// Nil if there is nothing to say of fences, and from releases up to 0.5.0.
         package var fences: FenceStatus?
+        /// Nil unless the cluster is closed.
+        package var closed: ClosedStatus?
 
         package init() {}
 
@@ -177,6 +179,7 @@ extension NodeStatus {
             coder.optional("archive", &archive)
             coder.optional("rewrite", &rewrite)
             coder.optional("fences", &fences)
+            coder.optional("closed", &closed)
         }
     }
 }

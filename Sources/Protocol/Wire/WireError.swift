@@ -166,6 +166,24 @@ extension WireError {
         number == Self.paused.number && detail.hasPrefix("until ") ? String(detail.dropFirst("until ".count)) : nil
     }
 
+    /// `CLOSED`, 5007: the cluster shows no record until an administrator has acted. Its `code` is `unavailable`, but
+    /// it is not to be sent again.
+    public static let closed: WireError = {
+        var error = WireError(.unavailable)
+        error.number = 5007
+        error.retry = .never
+        error.english = "the cluster is closed, because it may have lost erasures and revocations"
+        error.vietnamese = "cụm đang đóng vì có thể đã mất các lần xóa hẳn và thu hồi"
+        return error
+    }()
+
+    /// The same with its beginning in `detail`, as `since 2027-03-02T17:00:00Z`.
+    package static func closed(since time: LogTime) -> WireError {
+        var error = closed
+        error.detail = "since " + TimestampText.write(time.milliseconds)
+        return error
+    }
+
     /// `NO_CHANGES`, 3008: the dataset does not keep its changes, so it cannot be followed. Its `code` is `invalidRequest`.
     public static let noChanges: WireError = {
         var error = WireError(.invalidRequest)

@@ -67,6 +67,7 @@ extension AdminService {
         case .clusterFigures: return try await incoming.serve(.clusterFigures, by: digests)
         case .clusterRescan: return try await incoming.serve(.clusterRescan, by: rescan)
         case .clusterConfigure: return try await incoming.serve(.clusterConfigure, by: configure)
+        case .clusterOpen: return try await incoming.serve(.clusterOpen, by: openCluster)
         case .clusterUpgrade: return try await incoming.serve(.clusterUpgrade, by: upgrade)
         case .memberList: return try await incoming.serve(.memberList, by: members)
         case .memberAdd: return try await incoming.serve(.memberAdd, by: addMember)

@@ -25,6 +25,12 @@ package struct ArchiveFolder: Sendable {
         try names(in: "\(tree.rawValue)/\(cluster)").filter { CertificateName.isPart($0) }
     }
 
+    /// The folders with pieces of the cluster's log: `NODE`, and `NODE~TIME` for what a node has set aside.
+    package func logSeries(of cluster: ClusterID) throws(DiskError) -> [PieceSeries] {
+        try names(in: "pieces/\(cluster)").filter { CertificateName.isPart(PiecePath.originalName(of: $0)) }
+            .map { series(of: $0, cluster: cluster, in: .pieces) }
+    }
+
     /// One node's pieces in the tree.
     package func series(of node: String, cluster: ClusterID, in tree: PieceName.Tree) -> PieceSeries {
         PieceSeries(folder: self, tree: tree, cluster: cluster, node: node)

@@ -77,6 +77,7 @@ package struct Restoration {
             }
             try session.writeHandouts()
             session.warnOfRest()
+            if let closed = session.found.status?.closed { throw closed.error }
             StandardStreams.say(
                 isTrial ? "the rehearsal has succeeded" : "the cluster serves from site \(file.active)")
         }

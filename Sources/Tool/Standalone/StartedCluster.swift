@@ -65,7 +65,7 @@ struct StartedCluster: Sendable {
     static func expectDone(_ review: RightsReview, toAdd learner: IdentifiedNode) throws(Wait) {
         guard review.isDue else { return }
         let command: String = "kho member add --learner \(learner.endpoint) --rights-reviewed"
-        throw Wait(reason: "review the later rights in \(review.path), then run \(command)", needsOthers: true)
+        throw Wait(reason: "repeat the lost revocations, then run \(command)", needsOthers: true)
     }
 
     /// Adds a query node whose data directory is new.

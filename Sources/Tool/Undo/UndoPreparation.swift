@@ -65,7 +65,7 @@ package struct UndoPreparation {
     }
 
     private func cluster() throws(CommandError) -> ArchivedCluster {
-        guard let cluster = inventory.clusters.first(where: { $0.id == dataset.cluster }) else {
+        guard let cluster = inventory.clusters.first(where: { $0.id == dataset.cluster })?.present else {
             throw .checkFailed(
                 "\(inventory.folder) is not an archive of the context's cluster, \(dataset.cluster.description)",
                 details: inventory.clusters.map(\.line), remedy: Self.ownArchive)

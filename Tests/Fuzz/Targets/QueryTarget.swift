@@ -83,7 +83,8 @@ private func makeWorld() throws -> StateStore {
             let entry: LogEntry = .init(
                 index: store.applied.position.index.next, term: Term(1), kind: .command,
                 time: LogTime(milliseconds: 1_000), payload: command.encoded())
-            if case .rejected(let why)?? = try store.apply([entry]).first { throw FuzzFinding(what: "\(why)") }
+            let outcomes = try store.apply([entry])
+            if case .rejected(let why)?? = outcomes.first { throw FuzzFinding(what: "\(why)") }
         }
         func change(_ kind: ObjectKind, _ document: Document) throws {
             try apply(.catalogue(.init(actor: PrincipalID(2), change: CatalogueChange(kind: kind, document: document))))

@@ -51,6 +51,7 @@ examples 'member remove'
 examples 'member replace'
 kho cluster verify --quick --timeout 1m
 examples 'cluster restart'
+examples 'cluster open'
 examples 'cluster fence'
 examples 'cluster unfence'
 for node in n1 n2 n3 n4 n5 q1; do systemctl -H $node stop khod; done

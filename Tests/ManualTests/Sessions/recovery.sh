@@ -78,6 +78,7 @@ add_main_site() {
     done
     add_learner q1
     kho cluster verify --timeout 1m
+    eventually kho cluster open --accept-loss
     eventually kho get ho-kinh-doanh 2400000001 --context owner
 }
 

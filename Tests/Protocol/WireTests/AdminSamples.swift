@@ -97,6 +97,8 @@ struct AdminSamples {
         case .clusterUpgrade:
             return .init(
                 .clusterUpgrade, [["level": 2], ["level": 2, "without": ["n3"]]], ["level": 2, "from": 1, "index": 9])
+        case .clusterOpen:
+            return .init(.clusterOpen, [["through": 7]], ["accepted": ["why"], "closed": false, "index": 9])
         case .memberList: return .init(.memberList, [.null], [member])
         case .memberAdd:
             let request: Document = [

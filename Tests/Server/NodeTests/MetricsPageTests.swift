@@ -39,7 +39,7 @@ import Testing
         change(&status)
         let alarms = [
             "DAMAGED", "LOW_SPACE", "CLOCK", "AUDIT", "SLOW_DISK", "TOKENS", "DEAF", "NO_SPARE", "CERTIFICATE",
-            "DISCLOSURES", "DISPUTED", "ARCHIVE",
+            "DISCLOSURES", "DISPUTED", "ARCHIVE", "CLOSED",
         ]
         var requests = RequestMetrics()
         requests.refused(.get, .badBody)

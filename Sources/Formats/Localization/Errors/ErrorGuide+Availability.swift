@@ -92,6 +92,19 @@ extension ErrorGuide {
             ],
             hint: "free disk space or raise map_size on the nodes that kho cluster status shows an alarm for",
             overHTTP: "An administrator has to free space. Deleting goes on while a reserve lasts."),
+        Entry(
+            5007, "the cluster is closed, because it may have lost erasures and revocations",
+            causes: [
+                "Its machines were put back to snapshots, and the archive has what they lost.",
+                "It was restored or recovered without an archive, or with a gap in it.",
+            ],
+            remedies: [
+                "`kho cluster health` says what was lost.",
+                "If an archive has it, `kho restore` or `kho node recover` repeats it and opens the cluster.",
+                "Otherwise repeat the erasures and revocations by hand, and run `kho cluster open --accept-loss`.",
+            ],
+            hint: "kho cluster health, or ask the data centre",
+            overHTTP: "The repository shows no record until an administrator has checked what was lost."),
     ]
 
     static let sessionErrors = [

@@ -162,6 +162,9 @@ extension Problem {
                 detail = "give the field another value, or change the record that has this one; nothing was written"
             } else if let end = error.endOfPause {
                 detail = "until \(end)"
+            } else if error.number == WireError.closed.number {
+                retryAfter = nil
+                if !error.detail.isEmpty { detail = "the cluster is closed \(error.detail)" }
             } else if error == .tooManyQueries || error.operation != nil && !error.detail.isEmpty {
                 detail = error.detail
             } else if error.code == .unsupported, !error.detail.isEmpty {

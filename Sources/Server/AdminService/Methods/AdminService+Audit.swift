@@ -84,6 +84,9 @@ extension AdminService {
         let hasDryRun = [.catalogueChange, .nodeRestart].contains(AdminMethod(rawValue: method))
         if hasDryRun, body["dryRun"] == true { line.append(("dryRun", true)) }
         if let changes = Self.changes(answer) { line.append(("changes", changes.document)) }
+        if AdminMethod(rawValue: method) == .clusterOpen, let losses = answer["accepted"] {
+            line.append(("changes", losses))
+        }
         if AdminMethod(rawValue: method) == .clusterUpgrade, let level = answer["level"] {
             line.append(("level", level))
         }

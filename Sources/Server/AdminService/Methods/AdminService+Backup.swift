@@ -17,9 +17,7 @@ extension AdminService {
         // A restoration of this backup would know nothing of the review.
         let review: RightsReview = .init(directory: runtime.configuration.data)
         if await Blocking.run({ review.isDue }) {
-            throw Failure(
-                .refused,
-                "review the rights in \(review.path) before a backup; kho member add --rights-reviewed ends the review")
+            throw Failure(.refused, "review the rights before a backup; kho member add --rights-reviewed ends the review")
         }
         guard let path = runtime.configuration.backupKey else {
             throw Failure(.refused, "this node cannot make backups: its configuration names no encryption key ([backup] key); `kho node backup-key` creates one")

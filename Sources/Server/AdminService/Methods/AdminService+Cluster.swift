@@ -74,7 +74,7 @@ extension AdminService {
         guard !isReviewDue || request.areRightsReviewed else {
             throw Failure(
                 .refused, path: "rightsReviewed",
-                "the cluster was restored to an earlier moment, and the later rights in \(review.path) are not reviewed")
+                "the cluster may have lost erasures and revocations at its restoration, and its rights are not reviewed")
         }
         let index = known == member ? nil : try await propose(old.adding(learner: member), stack).index
         // Last, so that a refused request leaves the files. After a failure here the request can be repeated.

@@ -47,6 +47,7 @@ extension AdminService {
         replica.endingKeys = try view(stack) { view throws(StoreError) in
             Self.endingKeys(view.catalogue, at: view.state.time)
         }
+        replica.closed = try view(stack) { view throws(StoreError) in ClosedStatus(of: view.catalogue) }
         let counts = try view(stack) { view throws(StoreError) in view.catalogue.countsNearLimits }
         if !counts.isEmpty {
             replica.nearLimits = counts.map { .init(kind: $0.kind, count: $0.count, limit: $0.limit) }

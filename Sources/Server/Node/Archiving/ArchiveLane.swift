@@ -24,6 +24,7 @@ final class ArchiveLane: @unchecked Sendable {
     }
 
     private static let pauseNanoseconds: UInt64 = 250_000_000
+    private static let comparingNanoseconds: UInt64 = 20_000_000
     private static let retryNanoseconds: UInt64 = 1_000_000_000
     /// After so long in one step the folder counts as hung.
     static let hangMilliseconds: UInt64 = 20_000
@@ -125,7 +126,8 @@ final class ArchiveLane: @unchecked Sendable {
             }
             if outcome.hasMore { continue }
             if isLast { return }
-            let pause: UInt64 = outcome.trouble == nil ? Self.pauseNanoseconds : Self.retryNanoseconds
+            let usual: UInt64 = outcome.isComparing ? Self.comparingNanoseconds : Self.pauseNanoseconds
+            let pause: UInt64 = outcome.trouble == nil ? usual : Self.retryNanoseconds
             locked { condition.wait(atMostNanoseconds: pause) { shared.isStopping } }
         }
     }

@@ -14,6 +14,8 @@ final class ArchiveRounds {
         var hasLostHistory: Bool = false
         /// Whether more entries wait, so that the next round should follow at once.
         var hasMore: Bool = false
+        /// Whether the log is not compared with the folder yet. Until then, a cluster that was put back serves.
+        var isComparing: Bool = false
     }
 
     /// What is archived, and where.
@@ -29,6 +31,8 @@ final class ArchiveRounds {
         var expiryTime: @Sendable () -> Int64 = { .max }
         /// Called again and again once the archive is found to have a history that the cluster has lost.
         var noteLostHistory: @Sendable () -> Void = {}
+        /// Returns the finding with the closing that covers it. If the state has none, it proposes one and returns nil.
+        var close: @Sendable (LostEnd) -> LostEnd? = { _ in nil }
         /// Makes the source of `logs/`, each time that the folder is opened.
         let lines: @Sendable () -> (any LineSource)?
     }
@@ -69,7 +73,16 @@ final class ArchiveRounds {
         guard let archive else { return outcome }
         let last: PiecePath? = archive.log.lastPiece
         do throws(ArchiveError) { try writeLog(archive.log, isLast: isLast) } catch { fail(error) }
+        outcome.isComparing = inputs.committed != nil && archive.log.isComparing
         attempt { () throws(DiskError) in try lines?.archive(to: archive.store, now: WallClock.now(), isLast: isLast) }
+        if let lost = archive.log.lostEnd, let closed = inputs.close(lost) {
+            self.archive = nil
+            attempt { () throws(DiskError) in
+                try archive.log.setAside(noting: closed, wall: WallClock.now())
+                outcome.hasMore = true
+            }
+            return outcome
+        }
         if needsUpkeep {
             nextUpkeep = now.adding(milliseconds: Self.upkeepMilliseconds)
             // This machine's clock alone makes no piece old, nor does a recent jump of the log time.
@@ -118,8 +131,16 @@ final class ArchiveRounds {
     }
 
     private func compareWithStore(_ archive: NodeArchive) throws(DiskError) {
-        guard inputs.committed != nil, inputs.settings.hasOutbox else { return }
-        let finding = try FetchedPieces(archive.store).finding(applied: inputs.applied()) { index in
+        guard inputs.committed != nil else { return }
+        let applied = inputs.applied()
+        // After a start, the state may not have reached the closing again.
+        if let noted = try LostEnd(of: archive.store.series(in: .pieces), in: .store),
+            applied.index >= noted.closedAt ?? applied.index, let closed = inputs.close(noted), closed != noted
+        {
+            try closed.write(to: archive.store)
+        }
+        let isAccepted: (LostEnd) -> Bool = { [inputs] in inputs.close($0)?.isAccepted == true }
+        let finding = try FetchedPieces(archive.store).finding(applied: applied, isAccepted: isAccepted) { index in
             pull(CommittedRequest(after: index, written: archive.log.request().written))
         }
         if let finding { fail(finding) }

@@ -60,7 +60,7 @@ final class NodeMonitor: Sendable {
             ("TOKENS", stack.queryAudit?.refusedTokens.contains(where: \.isAlarm) ?? false), ("DEAF", deaf),
             ("NO_SPARE", lacksSpare), ("CERTIFICATE", runtime.certificates.alarm() != nil),
             ("DISCLOSURES", stack.hasDisclosureAlarm), ("DISPUTED", status.isDisputed),
-            ("ARCHIVE", stack.archive?.trouble() != nil),
+            ("ARCHIVE", stack.archive?.trouble() != nil), ("CLOSED", stack.isClosed),
         ]
         return all
     }

@@ -1,6 +1,7 @@
 import AdminService
 import AdminWire
 import Archive
+import Catalogue
 import Core
 import Disclosures
 import NodeFiles
@@ -31,8 +32,28 @@ extension ReplicaStack {
         if configuration.role == .storage { inputs.committed = { replica.committed($0, $1) } }
         inputs.expiryTime = { jumps.expiryTime }
         inputs.noteLostHistory = { gaps.noteLostHistory() }
+        inputs.close = { close(for: $0, store, replica) }
         return ArchiveLane(inputs)
     }
+
+    /// See `ArchiveRounds.Inputs.close`. A proposal that is lost is made again, and one that is repeated does nothing.
+    private static func close(for lost: LostEnd, _ store: StateStore, _ replica: Replica) -> LostEnd? {
+        guard store.level.knowsClosings, let catalogue = catalogue(of: store) else { return nil }
+        let finding = Closing(.rewind, of: store.cluster, end: lost.index, at: lost.time ?? .zero)
+        guard let known = catalogue.closing(covering: finding) else {
+            replica.propose(Command.close(finding).encoded()) { _ in }
+            return nil
+        }
+        return lost.closed(at: known.index, since: known.time, isAccepted: known.isAccepted)
+    }
+
+    /// Nil if the state is damaged.
+    private static func catalogue(of store: StateStore) -> Catalogue? {
+        store.damage == nil ? try? store.withReadView { view throws(StoreError) in view.catalogue } : nil
+    }
+
+    /// Whether the node raises the alarm `CLOSED`.
+    var isClosed: Bool { Self.catalogue(of: store)?.isClosed == true }
 
     /// What `node.status` and the metrics say of the archive. Never waits for its folder.
     func archiveStatus(_ status: ReplicaStatus) -> ArchiveStatus? {

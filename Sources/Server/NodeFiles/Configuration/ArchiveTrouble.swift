@@ -15,7 +15,7 @@ package struct ArchiveTrouble: Error, Equatable, Sendable, CustomStringConvertib
         let folder: String = configuration.archive?.folder ?? ""
         switch error {
         case .diverged(let index), .rewound(let index):
-            let isInStore = error == .rewound(index)
+            let isInStore = error == .rewound(index) && configuration.archive?.hasOutbox == true
             description =
                 "the pieces in \(isInStore ? "the off-site store" : folder) end at index \(index) of a history that "
                 + "the cluster lost, so its erasures and revocations are undone: to repeat them, stop all nodes and "

@@ -1,4 +1,5 @@
 import Admission
+import Catalogue
 import Core
 import Glibc
 import Replay
@@ -23,6 +24,8 @@ package struct DirectoryRecovery {
     package var earlierTerms: [EarlierTerms.File] = []
     /// The ends of the clusters that the gate has taken into account.
     package var seen: [Descent.Relative] = []
+    /// Whether the new cluster begins closed.
+    package var verdict: Founding.Verdict = Founding.Verdict()
 
     private var data: String { configuration.data }
     /// The new cluster's files, until they are complete.
@@ -69,10 +72,12 @@ package struct DirectoryRecovery {
         var membership: Membership
         let descent: Descent?
         var gaps: [KnownGap]
+        let catalogue: Catalogue
         do throws(StoreError) {
             membership = try store.withReadView { view throws(StoreError) in try view.membership() }
             descent = try store.withReadView { view throws(StoreError) in try view.descent() }
             gaps = try store.withReadView { view throws(StoreError) in try view.gaps() }
+            catalogue = try store.withReadView { view throws(StoreError) in view.catalogue }
         } catch { throw .node(.store(error)) }
         if membership.members.isEmpty { membership = old.firstMembership }
         if let entry = tail.last(where: { $0.kind == .membership }) {
@@ -87,6 +92,7 @@ package struct DirectoryRecovery {
             name: identity.clusterName, id: old.cluster, membership: membership,
             last: tail.last.map { LogPosition(index: $0.index, term: $0.term) } ?? store.applied.position,
             time: (tail.last?.time ?? store.applied.time).milliseconds, descent: descent)
+        guard !catalogue.hasAcceptedLoss || catalogue.isClosed else { return former }
         former.finderOfLostHistory = gaps.first { $0.id == KnownGap.idOfLostHistory(of: old.cluster) }?.node
         return former
     }
@@ -150,6 +156,8 @@ package struct DirectoryRecovery {
         package var datasets: [(code: String, records: UInt64)]
         /// Where the old state lies now.
         package var lost: String
+        /// Why the new cluster is closed.
+        package var closedBy: [Closing]
     }
 
     /// Recovers the node. Blocks while it copies the state, for which the disk needs free space.
@@ -162,10 +170,11 @@ package struct DirectoryRecovery {
             try Self.move(NodeIdentity.path(in: data), to: hidden)
             do throws(FileError) { try FileAccess.makeFolders(folder) } catch { throw .file(error) }
         } catch { throw .node(error) }
-        let voter = FoundingVoter(configuration: configuration, seen: seen)
+        let voter = FoundingVoter(configuration: configuration, seen: seen, verdict: verdict)
         let founding: Founding
         let datasets: [(code: String, records: UInt64)]
-        do throws(RestoreError) { (founding, datasets) = try makeState(voter, clock, progress) } catch {
+        let closedBy: [Closing]
+        do throws(RestoreError) { (founding, datasets, closedBy) = try makeState(voter, clock, progress) } catch {
             // Half a copy would keep the disk full.
             FileAccess.removeTree(folder)
             throw error
@@ -179,18 +188,19 @@ package struct DirectoryRecovery {
         } catch { throw .node(error) }
         unlink(hidden)
         FileAccess.removeTree(folder)
-        return Outcome(cluster: voter.cluster, founding: founding, datasets: datasets, lost: lost)
+        return Outcome(cluster: voter.cluster, founding: founding, datasets: datasets, lost: lost, closedBy: closedBy)
     }
 
     /// Applies the log to its end, and copies the state into that of the new cluster.
     private func makeState(
         _ voter: FoundingVoter, _ clock: Int64?, _ progress: (UInt64) -> Void
-    ) throws(RestoreError) -> (Founding, [(code: String, records: UInt64)]) {
+    ) throws(RestoreError) -> (Founding, [(code: String, records: UInt64)], [Closing]) {
         let store: StateStore
         if let passed { store = passed.store } else { store = try openStore() }
         var tail = try tail(after: store.applied.position)[...]
         let made: (founding: Founding, datasets: [(code: String, records: UInt64)], old: SnapshotHeader)
         let members: [Membership.Member]
+        let closedBy: [Closing]
         do throws(StoreError) {
             while !tail.isEmpty {
                 _ = try store.apply(Array(tail.prefix(Self.entriesAtOnce)))
@@ -217,6 +227,7 @@ package struct DirectoryRecovery {
                     (code: catalogue.dataset($0.dataset)?.code ?? "\($0.dataset)", records: $0.figures.records)
                 }
             }
+            closedBy = try new.withReadView { view throws(StoreError) in view.catalogue.closedBy }
             made = (founding, datasets, image.header)
         } catch { throw RestoreError(error, writingTo: data) }
         try GapFile(directory: data, node: configuration.name).noteRestoration(of: made.old, members: members)
@@ -224,7 +235,8 @@ package struct DirectoryRecovery {
             throw .node(error)
         }
         try EarlierTerms(directory: data).write(earlierTerms)
-        return (made.founding, made.datasets)
+        try RightsReview(directory: data).begin(for: verdict, at: made.old.level)
+        return (made.founding, made.datasets, closedBy)
     }
 
     private static let entriesAtOnce = 4_096

@@ -1,5 +1,6 @@
 import Admission
 import Backup
+import Catalogue
 import Core
 import Glibc
 import Replay
@@ -22,6 +23,8 @@ package final class DirectoryRestore {
     package var earlierTerms: [EarlierTerms.File] = []
     /// The ends of the clusters that the gate has taken into account.
     package var seen: [Descent.Relative] = []
+    /// Whether the new cluster begins closed.
+    package var verdict: Founding.Verdict = Founding.Verdict()
     /// The old cluster's members at a later time than the state's. Their logs are left behind too.
     package var laterMembers: [Membership.Member] = []
     private let configuration: NodeConfiguration
@@ -111,6 +114,8 @@ package final class DirectoryRestore {
         package var cluster: ClusterID
         /// Where the new cluster's log begins, and the time by which it judges terms.
         package var founding: Founding
+        /// Why the new cluster is closed.
+        package var closedBy: [Closing]
     }
 
     /// Restores the file. The directory is a node's only when this has returned: its identity is written last, and a directory that has a state and no identity is
@@ -139,7 +144,7 @@ package final class DirectoryRestore {
     }
 
     private func fill(over blank: NodeIdentity?, _ clock: Int64?, _ progress: (UInt64) -> Void) throws(RestoreError) -> Outcome {
-        let voter = FoundingVoter(configuration: configuration, seen: seen), data = configuration.data
+        let voter = FoundingVoter(configuration: configuration, seen: seen, verdict: verdict), data = configuration.data
         let founding = voter.founding(after: header, clock: clock)
         let mark = NodeIdentity.restoreMark(in: data)
         defer { unlink(mark) }
@@ -150,17 +155,18 @@ package final class DirectoryRestore {
                 try FileAccess.syncFolder(of: mark)
             } catch { throw .node(.file(error)) }
             if blank != nil { try forgetIdentity() }
-            let content = try state(of: voter.cluster, founding, progress)
+            let (content, closedBy) = try state(of: voter.cluster, founding, progress)
             do throws(LogError) { try voter.makeLog(in: data + "/log", after: founding.position) } catch { throw .node(.log(error)) }
             let members: [Membership.Member] = former.membership.members
             try GapFile(directory: data, node: configuration.name)
                 .noteRestoration(of: header, members: members + laterMembers.filter { !members.contains($0) })
             try EarlierTerms(directory: data).write(earlierTerms)
+            try RightsReview(directory: data).begin(for: verdict, at: level)
             do throws(NodeError) {
                 try FenceLedger.notePredecessor(former.id, members: former.membership.members, in: data)
             } catch { throw .node(error) }
             do throws(NodeError) { try voter.identity(clusterName: former.name).save(in: data) } catch { throw .node(error) }
-            return Outcome(content: content, cluster: voter.cluster, founding: founding)
+            return Outcome(content: content, cluster: voter.cluster, founding: founding, closedBy: closedBy)
         } catch {
             for name in ["identity", "identity.new", FenceLedger.fileName, GapFile.name] + Self.folders {
                 FileAccess.removeTree(data + "/" + name)
@@ -177,12 +183,15 @@ package final class DirectoryRestore {
         do throws(FileError) { try FileAccess.syncFolder(of: path) } catch { throw .node(.file(error)) }
     }
 
-    private func state(of cluster: ClusterID, _ founding: Founding, _ progress: (UInt64) -> Void) throws(RestoreError) -> BackupContent {
+    private func state(of cluster: ClusterID, _ founding: Founding, _ progress: (UInt64) -> Void) throws(RestoreError) -> (BackupContent, [Closing]) {
         let data = configuration.data
         let store: StateStore
         do throws(StoreError) {
             store = try StateStore(directory: data + "/state", cluster: cluster, options: .init(mapBytes: configuration.bounds.mapBytes))
         } catch { throw RestoreError(error, writingTo: data) }
-        return try BackupContent.receive(image, into: store, in: data, progress: progress) { sink throws(StoreError) in try sink.prepare(founding: founding) }
+        let content = try BackupContent.receive(image, into: store, in: data, progress: progress) { sink throws(StoreError) in try sink.prepare(founding: founding) }
+        do throws(StoreError) { return (content, try store.withReadView { view throws(StoreError) in view.catalogue.closedBy }) } catch {
+            throw RestoreError(error, writingTo: data)
+        }
     }
 }

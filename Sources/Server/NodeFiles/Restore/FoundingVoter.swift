@@ -8,6 +8,7 @@ struct FoundingVoter {
     let configuration: NodeConfiguration
     /// See `Founding.init`.
     let seen: [Descent.Relative]
+    let verdict: Founding.Verdict
     let cluster = ClusterID(high: SystemRandom.uint64(), low: SystemRandom.uint64())
     let incarnation = Incarnation(max(1, SystemRandom.uint64()))
 
@@ -27,7 +28,7 @@ struct FoundingVoter {
     func founding(after header: SnapshotHeader, clock: Int64?) -> Founding {
         var header: SnapshotHeader = header
         if let clock { header.time = LogTime(milliseconds: clock) }
-        return Founding(after: header, with: place.firstMembership, now: clock ?? 0, seen: seen)
+        return Founding(after: header, with: place.firstMembership, now: clock ?? 0, seen: seen, verdict: verdict)
     }
 
     /// The voter's identity. It is written last: a directory that has a state and no identity is refused at every

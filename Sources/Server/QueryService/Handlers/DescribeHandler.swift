@@ -16,6 +16,11 @@ struct DescribeHandler {
     /// - Parameter begun: what earlier steps have found for an import.
     func describe(_ message: Describe, _ begun: KeySample?, _ view: borrowing ReadView) throws(ReadRefusal) {
         guard exchange.isAuthenticated(view) else { return }
+        if let closed = view.catalogue.closedError {
+            guard exchange.basis.isNewest else { return exchange.retryAfterBarrier() }
+            // Erasures and withdrawals need descriptions. The public has neither, and an import's has sample keys.
+            if exchange.principal == .anonymous || message.isForImport { throw .error(closed) }
+        }
         if message.preamble.dataset != DatasetID(0) || !message.code.isEmpty {
             let asked =
                 message.preamble.dataset != DatasetID(0)
@@ -109,8 +114,9 @@ struct DescribeHandler {
     }
 
     private func planInForce(_ dataset: DatasetID, _ view: borrowing ReadView) -> AccessPlan? {
-        exchange.loop.plans.plan(
-            principal: exchange.principal, dataset: dataset, in: view.catalogue, at: view.state.time)
+        let (catalogue, time) = (view.catalogue, view.state.time)
+        if catalogue.isClosed { return catalogue.planIfOpen(of: exchange.principal, for: dataset, at: time) }
+        return exchange.loop.plans.plan(principal: exchange.principal, dataset: dataset, in: catalogue, at: time)
     }
 
     private func description(of dataset: Dataset, _ view: borrowing ReadView) throws(ReadRefusal) -> DatasetDescription? {
@@ -183,7 +189,7 @@ struct DescribeHandler {
             else { continue }
             summary.orders.append(column.text(field.name))
         }
-        if inForce.hidesNothing {
+        if inForce.hidesNothing, !view.catalogue.isClosed {
             let statistics: DatasetStatistics = try view.figures(of: dataset.id)
             summary.figures = .init(
                 records: statistics.records,

@@ -199,7 +199,13 @@ struct Exchange {
         }
         guard let plan = found, plan.actions.contains(action) else {
             // An older state may not know of the right yet, nor of the dataset.
-            if basis.isNewest { deny(action, on: dataset, by: found) } else { retryAfterBarrier() }
+            if !basis.isNewest {
+                retryAfterBarrier()
+            } else if let closed = view.catalogue.closedError {
+                fail(with: closed)
+            } else {
+                deny(action, on: dataset, by: found)
+            }
             return nil
         }
         guard !basis.isNewest else { return plan }

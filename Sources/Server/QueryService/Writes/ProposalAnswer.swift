@@ -35,8 +35,8 @@ enum ProposalAnswer: Equatable {
 extension WireError {
     /// Says no more than the rejection does, which says nothing of what the principal may not see.
     init(_ rejection: Rejection) {
-        guard rejection.reason != .catalogueChanged else {
-            self = .catalogueChanged
+        guard rejection.reason != .catalogueChanged, rejection.reason != .closed else {
+            self = rejection.reason == .closed ? .closed : .catalogueChanged
             return
         }
         guard rejection.reason != .duplicate else {
@@ -58,7 +58,7 @@ extension WireError {
             case .schema: .schemaViolation
             case .sessionEnded: .sessionEnded
             case .sequenceTooOld: .sequenceTooOld
-            case .catalogue, .alreadyInitialised, .erasedSince: .refused
+            case .catalogue, .alreadyInitialised, .erasedSince, .closed: .refused
             case .invalid, .duplicate: .invalidRequest
             }
         self.init(code, operation: rejection.operation, field: rejection.field, rule: rejection.rule)

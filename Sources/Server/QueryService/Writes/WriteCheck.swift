@@ -45,9 +45,13 @@ enum WriteCheck {
         }
         let (policyIndex, time) = (view.state.policyIndex, view.state.time)
         for (place, operation) in write.operations.enumerated() {
-            let plan =
+            var plan =
                 plans.lastPlan(principal: principal, dataset: operation.dataset, policyIndex: policyIndex, at: time)
                 ?? plans.plan(principal: principal, dataset: operation.dataset, in: view.catalogue, at: time)
+            if plan?.actions.isEmpty != false, let closed = view.catalogue.closedError {
+                guard operation.isErasure else { return Denial(dataset: operation.dataset, error: closed) }
+                plan = view.catalogue.planIfOpen(of: principal, for: operation.dataset, at: time)
+            }
             if operation.concernsErasure, plan?.isOwner != true || !view.catalogue.level.knowsErasures {
                 var error: WireError = plan?.isOwner == true ? .erasureNeedsLevel : .onlyOwnerErases
                 error.operation = place

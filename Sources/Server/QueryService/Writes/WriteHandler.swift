@@ -180,6 +180,7 @@ final class WriteHandler {
                 if isRemembered || message.session == .none { return exchange.fail(with: .catalogueChanged) }
             }
         } catch { return exchange.refuse(.store(error)) }
+        if denial.error.number == WireError.closed.number { return exchange.fail(with: denial.error) }
         exchange.deny(denial.dataset, with: denial.error)
     }
 

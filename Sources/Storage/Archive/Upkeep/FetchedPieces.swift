@@ -4,8 +4,8 @@ import Core
 /// this node, if the folder lacks it. That is so after the machine was put back to a snapshot, but also after the
 /// folder was emptied. Only the log tells the two apart. Owned by one thread; its methods block.
 ///
-/// A piece of the present history is removed. One of a lost history stays, which keeps the transport from replacing
-/// the store's `last/backup.kho`.
+/// A piece of the present history is removed. One of a lost history stays until the loss is accepted, which keeps the
+/// transport from replacing the store's `last/backup.kho`.
 package struct FetchedPieces {
     private let store: PieceStore
     private var folder: ArchiveFolder { ArchiveFolder(store.folder.path + "/fetched", disk: store.disk) }
@@ -17,10 +17,14 @@ package struct FetchedPieces {
     /// - Parameters:
     ///   - applied: the index and the time of the node's state.
     ///   - committed: returns the committed entries after an index; nil if that is not committed yet.
+    ///   - isAccepted: whether the cluster has accepted the loss of a history that ends so.
     package func finding(
-        applied: (index: LogIndex, time: LogTime), committed: (LogIndex) -> CommittedItems?
+        applied: (index: LogIndex, time: LogTime), isAccepted: (LostEnd) -> Bool = { _ in false },
+        committed: (LogIndex) -> CommittedItems?
     ) throws(DiskError) -> ArchiveError? {
-        if let known = try LostEnd(of: store.series(in: .pieces), in: .store) { return .rewound(known.index) }
+        if let known = try LostEnd(of: store.series(in: .pieces), in: .store), !known.isAccepted {
+            return .rewound(known.index)
+        }
         for cluster in try folder.clusters(in: .pieces) {
             guard let piece = try folder.series(of: store.origin.node, cluster: cluster, in: .pieces).last() else {
                 continue
@@ -35,8 +39,8 @@ package struct FetchedPieces {
                     guard items.before.index >= last.index || !items.items.isEmpty else { continue }
                     isLost = try ownEntry(at: last.index, among: items.items).map { $0 != last } ?? false
                 }
-                if isLost {
-                    try LostEnd(index: last.index, time: last.time, in: .store).write(to: store)
+                if isLost, case let end = LostEnd(index: last.index, time: last.time, in: .store), !isAccepted(end) {
+                    try end.write(to: store)
                     return .rewound(last.index)
                 }
             }

@@ -10,6 +10,9 @@ package struct FolderBackups {
         let node: String
         let index: LogIndex
         let time: Int64
+        let logTime: LogTime
+        /// Whether its cluster was closed for a lost history since. Later pieces may not continue it.
+        var isOutdated: Bool = false
 
         /// The timer says so by the name.
         var isVerified: Bool { name.hasSuffix("-verified.kho") }
@@ -38,15 +41,21 @@ package struct FolderBackups {
         let names: [String] = try folder.names(in: "").filter { $0.hasSuffix(".kho") }
         files = names.compactMap { known[$0] ?? read($0) }.sorted { $0.index < $1.index }
         hasUnreadable = files.count < names.count
+        for cluster in Set(files.map(\.cluster)) {
+            let closing = try LostEnd.lastClosing(of: cluster, in: folder)
+            for number in files.indices where files[number].cluster == cluster {
+                files[number].isOutdated = files[number].logTime < closing
+            }
+        }
     }
 
     /// The node's verified backups, the oldest first.
     func verified(of node: String, cluster: ClusterID) -> [File] {
-        files.filter { $0.cluster == cluster && $0.node == node && $0.isVerified }
+        all(of: cluster).filter { $0.node == node && $0.isVerified }
     }
 
     /// The cluster's backups, the oldest first.
-    func all(of cluster: ClusterID) -> [File] { files.filter { $0.cluster == cluster } }
+    func all(of cluster: ClusterID) -> [File] { files.filter { $0.cluster == cluster && !$0.isOutdated } }
 
     /// The oldest backup of any cluster that has a name as the timer gives it.
     var oldestOfTimer: File? {
@@ -61,6 +70,6 @@ package struct FolderBackups {
         else { return nil }
         return File(
             name: name, cluster: description.cluster, node: description.node, index: header.applied.index,
-            time: description.time)
+            time: description.time, logTime: header.time)
     }
 }

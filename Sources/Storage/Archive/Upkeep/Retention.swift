@@ -38,6 +38,12 @@ struct Retention {
                 let series: PieceSeries = store.folder.series(of: store.origin.node, cluster: cluster, in: tree)
                 let isNeeded: (PiecePath) -> Bool = { $0 == last || $0.name.indexes?.upperBound ?? backup > backup }
                 try trim(series, before: firstKept, isNeeded: isNeeded)
+                for aside in try store.folder.logSeries(of: cluster)
+                where tree == .pieces && aside.node.hasPrefix(series.node + "~") {
+                    // They continue the last backup until the new history has one.
+                    let awaitsBackup: Bool = files.isEmpty && cluster == store.origin.cluster
+                    try trim(aside, before: firstKept) { _ in awaitsBackup }
+                }
                 if store.hasOutbox, tree == .pieces, files.contains(where: \.isVerified), try store.isShortOfSpace() {
                     try trim(series, before: LocalDay(rawValue: .max)) { [store] in
                         isNeeded($0) || (try? store.isShortOfSpace()) != true
@@ -59,8 +65,7 @@ struct Retention {
             return folder.path + "/" + oldest.name
         }
         for cluster in (try? folder.clusters(in: .pieces)) ?? [] {
-            for node in (try? folder.nodes(of: cluster, in: .pieces)) ?? [] {
-                let series: PieceSeries = folder.series(of: node, cluster: cluster, in: .pieces)
+            for series in (try? folder.logSeries(of: cluster)) ?? [] {
                 for day in (try? series.days()) ?? []
                 where isOverdue(day, term) && (try? series.pieces(on: day))?.isEmpty == false {
                     return "\(folder.path)/\(series.path)/\(day.folderName)"
@@ -73,7 +78,7 @@ struct Retention {
     private mutating func trim(
         _ series: PieceSeries, before firstKept: LocalDay, isNeeded: (PiecePath) -> Bool
     ) throws(DiskError) {
-        let bound: Int? = series.tree == .pieces && series.cluster == store.origin.cluster ? settings.keepBytes : nil
+        let bound: Int? = series.path == store.series(in: .pieces).path ? settings.keepBytes : nil
         var total: Int?
         for day in try series.days() where day < firstKept || bound != nil {
             for piece in try series.pieces(on: day) {

@@ -27,6 +27,10 @@ package final class LogArchiver {
     private var written: LogIndex { lastPiece?.name.indexes?.upperBound ?? LogIndex(0) }
     /// How often the pieces have skipped entries.
     package var gaps: Int64 { note.gaps }
+    /// The folder's last entry, once the log is found to have another one there.
+    package var lostEnd: LostEnd? { hasDiverged ? LostEnd(index: written, time: unconfirmed) : nil }
+    /// Whether the log is still to be compared with the folder.
+    package var isComparing: Bool { unconfirmed != nil && !hasDiverged }
     /// Whether every command that it has taken is in a piece.
     package var hasWrittenCommands: Bool { lastWrittenCommand == lastCommand }
 
@@ -85,6 +89,20 @@ package final class LogArchiver {
     /// end and later than it is of another history.
     package func compare(_ index: LogIndex, time: LogTime) {
         if let unconfirmed, index <= written, time > unconfirmed { hasDiverged = true }
+    }
+
+    /// Moves the node's pieces to `NODE~TIME`, where readers still find them. The next archiver of this folder then
+    /// begins a new history with what the log has. This one must not be used again.
+    package func setAside(noting lost: LostEnd, wall: Int64) throws(DiskError) {
+        try lost.write(to: store)
+        try changeNote { note in
+            note.linkedBackup = LogIndex(0)
+            note.runSince = wall
+        }
+        let path = "\(store.folder.path)/\(store.series(in: .pieces).path)"
+        let digits = String(wall)
+        try store.disk.rename(path, to: path + "~" + String(repeating: "0", count: 16 - digits.count) + digits)
+        try store.makeFolder("pieces/\(store.origin.cluster)").sync()
     }
 
     /// Changes the note durably.

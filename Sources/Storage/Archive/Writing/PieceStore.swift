@@ -48,7 +48,10 @@ package final class PieceStore {
             try checkSpace(for: marginBytes)
         }
         let (staged, path): (String, String) = (folder.stagingPath(of: piece.path), folder.path(of: piece.path))
-        guard try !disk.exists(path) else { throw DiskError("make", path, EEXIST) }
+        // A piece of a lost history may still wait in the outbox under this name.
+        for taken in [path, folder.outbox.path(of: piece.path)] where try disk.exists(taken) {
+            throw DiskError("make", taken, EEXIST)
+        }
         let work: any OpenFolder = try makeFolder(ArchiveFolder.workFolder(of: origin.node))
         let file: any OpenFile = try disk.open(staged, .replace)
         try file.write(bytes, at: 0)

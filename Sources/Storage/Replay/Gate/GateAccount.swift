@@ -1,4 +1,5 @@
 import Archive
+import Catalogue
 import Core
 import Store
 
@@ -113,7 +114,8 @@ package struct GateAccount: Sendable {
             gaps.append(Gap(cluster: cluster.id, indexes: note.indexes))
         }
         // The founding has met the same note, unless that history has expired since.
-        if let fork = cluster.fork, let end = fork.lostEnd, !isForked || !cluster.hasPiece(endingWith: end),
+        if let fork = cluster.fork, let end = fork.lostEnd, !end.isAccepted,
+            !isForked || !cluster.hasPiece(endingWith: end),
             descent?[cluster.id] == nil || end.index > cluster.firstArchived,
             !settled.contains(where: { $0.last.index == end.index && $0.last.time == end.time })
         {
@@ -162,6 +164,16 @@ package struct GateAccount: Sendable {
         seen.removeAll { $0.cluster == cluster.id && $0.seen > last }
         seen.insert(own, at: 0)
         if let point { seen.append(Descent.Relative(cluster.id, seen: point.index, at: point.time)) }
+    }
+
+    /// Whether it has read all that a closed cluster has lost, so that the gate repeats it.
+    package func repairs(_ closing: Closing) -> Bool {
+        let end = LostEnd(index: closing.end, time: closing.endTime == .zero ? nil : closing.endTime)
+        return gaps.isEmpty
+            && lines.contains { line in
+                guard line.id == closing.cluster, line.lastInPieces >= end.index else { return false }
+                return closing.cause != .rewind || line.hasPiece(endingWith: end)
+            }
     }
 
     /// The last entry of the data's cluster and its successors.

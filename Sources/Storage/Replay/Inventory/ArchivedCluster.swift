@@ -83,8 +83,27 @@ package struct ArchivedCluster: Sendable {
         }
         // The whole listing reports a folder that cannot be read.
         guard hasGrown != false else { return nil }
-        return try ArchiveInventory(folder: folder, key: key, adding: backups).cluster(id: id)
+        return try ArchiveInventory(folder: folder, key: key, adding: backups).cluster(id: id).present
     }
+
+    /// The cluster without the files from before an accepted loss. They may be of the lost history, and only a
+    /// restoration sorts them. Blocks, since it opens the pieces that may be of that history.
+    package var present: ArchivedCluster {
+        guard let end = fork?.lostEnd, end.isAccepted, let index = end.closedAt, let since = end.closedSince else {
+            return self
+        }
+        let day = LocalDay(at: since.milliseconds).folderName
+        let later = pieces.filter { piece in
+            guard piece.last >= index, piece.folder.hasSuffix("/\(piece.node)/\(piece.day)") else { return false }
+            return piece.day > day || (firstSpan(of: [piece])?.lastTime ?? since) >= since
+        }
+        return ArchivedCluster(
+            id: id, name: name, backups: backups.filter { $0.point.time >= since },
+            listing: PieceListing(later, of: self), in: folder, key: key)
+    }
+
+    /// The last entry of any piece; nil without one.
+    package var endOfPieces: ArchivePoint? { pieces.isEmpty ? nil : point(at: lastInPieces) }
 
     /// The first frame of the first of these pieces that has a sound one. Only a few are tried.
     private func firstSpan(of pieces: some Sequence<ArchivedPiece>) -> PieceSpan? {

@@ -15,6 +15,8 @@ package struct ArchivedPiece: Equatable, Sendable {
     var foundName: String?
 
     var name: String { foundName ?? PieceName.log(first: first, last: last).description }
+    /// Such as `2026-12-28`.
+    var day: Substring { folder.suffix(10) }
     package var path: String { folder + "/" + name }
 
     /// Reads the first frame, and checks that it agrees with the path.
@@ -28,7 +30,8 @@ package struct ArchivedPiece: Equatable, Sendable {
         guard let span = reader.description.span else { throw fault(.malformed) }
         let day: LocalDay = .init(at: span.firstTime.milliseconds)
         let proper: PiecePath = .init(cluster: cluster, node: origin.node, day: day, name: reader.description.name)
-        guard "\(folder)/\(PiecePath.originalName(of: name))".hasSuffix("/\(proper)") else {
+        let found = path.split(separator: "/").suffix(5).map { PiecePath.originalName(of: String($0)) }
+        guard found.joined(separator: "/") == proper.description else {
             throw fault(.misplaced(proper))
         }
         return (reader, span)

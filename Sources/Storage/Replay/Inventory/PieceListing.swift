@@ -19,14 +19,14 @@ struct PieceListing {
 
     init(of cluster: ClusterID, in folder: String, key: BackupKey, skipping skipped: Set<String>) throws(DiskError) {
         (self.cluster, self.key) = (cluster, key)
-        for node in try ArchiveFolder(folder).nodes(of: cluster, in: .pieces) {
-            let series = "pieces/\(cluster)/\(node)"
+        for found in try ArchiveFolder(folder).logSeries(of: cluster) {
+            let (node, series) = (PiecePath.originalName(of: found.node), "pieces/\(cluster)/\(found.node)")
             let days = try Self.names(in: "\(folder)/\(series)").filter { !skipped.contains("\(series)/\($0)") }
             let own: [ArchivedPiece] = try Self.pieces(of: node, in: days.map { "\(folder)/\(series)/\($0)" })
             let noted = ArchiveFolder(folder).series(of: node, cluster: cluster, in: .pieces)
             if let lost = try LostEnd(of: noted), let last = own.last, last.last <= lost.index {
                 fork = .noted(node: node, lost)
-            } else if fork == nil, let lost = try LostEnd(of: noted, in: .store) {
+            } else if let lost = try LostEnd(of: noted, in: .store), fork?.lostEnd?.precedes(lost) != false {
                 fork = .noted(node: node, lost)
             }
             for (place, piece) in own.enumerated() {
@@ -45,7 +45,8 @@ struct PieceListing {
         self.key = key
         pieces = parts.flatMap(\.pieces).sorted { $0.first < $1.first }
         faults = parts.flatMap(\.faults)
-        fork = parts.compactMap(\.fork).first
+        let forks = parts.compactMap(\.fork)
+        fork = forks.first { $0.lostEnd?.isAccepted != true } ?? forks.first
     }
 
     /// Some of a cluster's pieces.
@@ -102,5 +103,15 @@ struct PieceListing {
             }
         }
         if piece.first > LogIndex(0) { pieces.append(piece) }
+    }
+}
+
+extension LostEnd {
+    /// Whether another node's note is the later word. A node that was down has not noted an acceptance.
+    fileprivate func precedes(_ other: LostEnd) -> Bool {
+        guard place == .store, let own = closedSince ?? time, let later = other.closedSince ?? other.time else {
+            return false
+        }
+        return own == later ? other.isAccepted : own < later
     }
 }

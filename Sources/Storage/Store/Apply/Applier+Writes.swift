@@ -46,6 +46,7 @@ extension Applier {
             target = nil
             guard catalogue.principal(principal)?.active == true else { return .rejected(Rejection(.unauthenticated)) }
         }
+        if catalogue.isClosed, !write.operations.allSatisfy(\.isErasure) { return .rejected(Rejection(.closed)) }
         // A higher one is from the cluster that this one was restored from.
         guard write.describedAt == LogIndex(0) || write.describedAt == catalogue.policyIndex else {
             return .rejected(Rejection(.catalogueChanged))

@@ -16,7 +16,7 @@ final class Applier {
     /// The newest level whose entries are applied.
     private let knownLevel: Level
     /// What principals may do, as of the entries applied: compiled once, and again after a change of policy.
-    var plans = PlanCache()
+    var plans = PlanCache(isForApplying: true)
     /// That of the last operation: most are followed by one of the same principal into the same dataset.
     var target: WriteTarget?
     /// Records that are about to be written: kept for its memory.
@@ -156,6 +156,8 @@ final class Applier {
         case .fence:
             guard catalogue.level.logsFences else { throw .unknownCommand(entry.index) }
             return .written(entry.index)
+        case let .close(finding): return try close(by: finding, at: entry, &transaction)
+        case let .open(last, actor): return try open(through: last, by: actor, at: entry, &transaction)
         case let .openSession(principal):
             guard holds(bearer, as: principal, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
             return try openSession(principal, at: entry, &transaction)
@@ -181,7 +183,7 @@ final class Applier {
     }
 
     /// Why this principal may not change the catalogue as of the entries before; nil if it may.
-    private func refusal(of actor: PrincipalID) -> Rejection? {
+    func refusal(of actor: PrincipalID) -> Rejection? {
         guard let actor = catalogue.principal(actor), actor.active else { return Rejection(.unauthenticated) }
         return actor.role == .administrator ? nil : Rejection(.denied)
     }
@@ -208,6 +210,7 @@ final class Applier {
                 return .rejected(Rejection(.catalogue, operation: place, path: error.path, text: error.message))
             }
         }
+        if let refusal = refusalWhileClosed(of: changed, results) { return .rejected(refusal) }
         try store(changed, results, at: entry, &transaction)
         try noteChangedDatasets(results, transaction)
         return .catalogueChanged(answer(results.map(\.summary)))
@@ -218,12 +221,13 @@ final class Applier {
         var changed = catalogue
         let done: StewardCommandResult
         do throws(StewardCommandError) { done = try changed.perform(act, by: actor, at: entry.index, time: entry.time) } catch { return .rejected(Rejection(of: error)) }
+        if let refusal = refusalWhileClosed(of: changed, done.results) { return .rejected(refusal) }
         try store(changed, done.results, at: entry, &transaction)
         return .catalogueChanged(done.answer)
     }
 
     /// Makes a changed copy the catalogue, with all that follows from it in the state.
-    private func store(_ changed: Catalogue, _ results: [CatalogueResult], at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) {
+    func store(_ changed: Catalogue, _ results: [CatalogueResult], at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) {
         guard changed.policyIndex != catalogue.policyIndex else { return }
         try adopt(changed, results, at: entry, &transaction)
         if results.contains(where: { $0.kind == .dataset }) { try retireIndexes(at: entry, &transaction) }

@@ -38,6 +38,10 @@ package enum Command: Equatable, Sendable {
     case act(StewardCommand, actor: PrincipalID)
     /// The outcome is `written`. From `Level.logsFences` on.
     case fence(LoggedFence)
+    /// A node's finding that the cluster has lost a history. The outcome is `written`. From `Level.knowsClosings` on.
+    case close(Closing)
+    /// Accepts the closings through a log index. The outcome is `catalogueChanged`. From `Level.knowsClosings` on.
+    case open(through: LogIndex, actor: PrincipalID)
 
     package struct Genesis: Equatable, Sendable {
         package var clusterName: String
@@ -155,6 +159,13 @@ package enum Command: Equatable, Sendable {
         case let .fence(fence):
             head(.fence)
             fence.encode(into: &out)
+        case let .close(finding):
+            head(.close)
+            finding.encode(into: &out)
+        case let .open(last, actor):
+            head(.open)
+            out.write(actor.rawValue)
+            out.write(last.rawValue)
         }
     }
 
@@ -181,6 +192,7 @@ package enum Command: Equatable, Sendable {
         case let .catalogueChanges(changes, _): changes.allSatisfy(Self.isUrgent) ? .urgent : .patient
         case .genesis, .level, .indexHint: .patient
         case .indexStep, .mark, .gaps, .fence: .urgent
+        case .close, .open: .urgent
         case let .act(act, _): act.isUrgent ? .urgent : .patient
         }
     }
@@ -234,6 +246,10 @@ package enum Command: Equatable, Sendable {
                 let actor = PrincipalID(try reader.readUInt32())
                 command = .act(try StewardCommand(from: &reader), actor: actor)
             case .fence: command = .fence(try LoggedFence(from: &reader))
+            case .close: command = .close(try Closing(from: &reader))
+            case .open:
+                let actor = PrincipalID(try reader.readUInt32())
+                command = .open(through: LogIndex(try reader.readUInt64()), actor: actor)
             case .byToken: throw .invalid(at: 1, "unknown kind of command")
             }
             try reader.expectEnd()

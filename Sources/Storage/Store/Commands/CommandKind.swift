@@ -8,6 +8,8 @@ package enum CommandKind: UInt8, Sendable {
     case mark, indexStep, act
     case gaps = 14
     case indexHint, fence
+    case close = 18
+    case open
 
     /// What a command can change of the things that a read shows.
     package enum Effect: Sendable {
@@ -25,7 +27,7 @@ package enum CommandKind: UInt8, Sendable {
         switch self {
         case .openSession, .mark, .gaps, .indexStep, .indexHint, .fence: .nothing
         case .write: .records
-        case .catalogue, .catalogueChanges, .act, .byToken: .rights
+        case .catalogue, .catalogueChanges, .act, .byToken, .close, .open: .rights
         case .genesis, .level: .anyRecord
         }
     }

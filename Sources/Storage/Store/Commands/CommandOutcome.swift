@@ -78,6 +78,8 @@ package struct Rejection: Equatable, Sendable {
         case paused = 13
         /// A record of the dataset was erased after `WriteOperation.noErasureAfter`.
         case erasedSince = 14
+        /// The cluster is closed, and the write is no erasure.
+        case closed = 15
     }
 
     package var reason: Reason

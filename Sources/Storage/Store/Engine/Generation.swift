@@ -1,3 +1,4 @@
+import Catalogue
 import Core
 import Glibc
 import LMDB
@@ -268,12 +269,16 @@ final class Generation: @unchecked Sendable {
         state.membershipIndex = founding.position.index
         let known = try Descent.read(reader.transaction, databases).map { $0.relatives + $0.seenEntries } ?? []
         let descent = Descent(of: cluster, knowing: known + founding.relatives)
+        let catalogue = founding.catalogue(after: try CatalogueLoader.load(reader.transaction, databases))
+        let hasOtherClosings = state.policyIndex != catalogue.policyIndex
+        state.policyIndex = catalogue.policyIndex
         writer.lock()
         defer { writer.unlock() }
         var transaction = try lmdb { [environment] () throws(LMDBError) in try environment.beginWrite() }
         try databases.meta.put(AppliedState.key, state.encoded(), &transaction)
         try databases.meta.put(AppliedState.membershipKey, founding.membership.encoded(), &transaction)
         try databases.meta.put(Descent.key, descent.encoded(), &transaction)
+        if hasOtherClosings { try databases.catalogue.put(Catalogue.metaKey, catalogue.metaBytes, &transaction) }
         do throws(LMDBError) { try transaction.commit() } catch { throw .environment(error) }
     }
 

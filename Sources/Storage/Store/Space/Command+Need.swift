@@ -28,6 +28,7 @@ extension Command {
         case let .act(act, actor):
             let results: [CatalogueResult] = try new.perform(act, by: actor, at: index, time: time).results
             return !results.contains { Additions.exist(in: $0, from: old, to: new) }
+        case .close: return true
         default: return false
         }
     }

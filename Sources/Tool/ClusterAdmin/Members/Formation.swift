@@ -104,7 +104,7 @@ package struct Formation {
             let command: String = "kho member add --learner \(node.endpoint) --rights-reviewed"
             return CommandError(
                 error.number, .relayed(error.detail),
-                remedy: "repeat the changes in its differences.txt that must hold, then \(command)")
+                remedy: "repeat the lost revocations, then run \(command)")
         }
         let members = answer.members.map {
             FormRequest.Member(node: $0.node, name: $0.name, isVoter: $0.isVoter, peer: $0.peer, admin: $0.admin, client: $0.client, incarnation: $0.incarnation)

@@ -147,6 +147,19 @@ package struct FormerMembers {
         }
     }
 
+    /// Whether this node's log has every committed entry. Each majority then includes it, or a voter that answers and
+    /// has no newer log.
+    package func proveLog(of node: String) -> Bool {
+        let own = (Int64(cluster.last.term.rawValue), Int64(cluster.last.index.rawValue))
+        let witnesses = members.filter { member in
+            if member.name.utf8.elementsEqual(node.utf8) { return true }
+            guard let position = member.position, position.clusterID == cluster.id.description else { return false }
+            return !position.isDamaged && (position.lastTerm, position.lastIndex) <= own
+        }.map(\.member.id)
+        let voters = cluster.membership.voters
+        return voters.count { !witnesses.contains($0) } <= voters.count / 2
+    }
+
     /// Why a backup must not be restored to this node; nil if nothing speaks against it. Only a node that takes the
     /// name or the address of a member which is gone would be mistaken for a part of what still runs. Any other is a
     /// trial.

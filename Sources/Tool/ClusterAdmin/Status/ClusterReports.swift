@@ -132,8 +132,8 @@ extension ClusterStatus {
             .map { "\($0.name) by \(HumanText.grouped(lag(of: $0)))" }
             + nodes.filter(isStale).map { "\($0.name) by \(($0.replica?.stalenessMilliseconds ?? 0) / 1_000) s" }
         let alarms = nodes.flatMap { node in
-            // It has a line of its own, and is a warning for weeks.
-            alarmNames(of: node).filter { $0 != "CERTIFICATE" }.map { "\(node.name) \($0)" + detail(of: $0, node) }
+            // These have lines of their own, and the first is a warning for weeks.
+            alarmNames(of: node).filter { $0 != "CERTIFICATE" && $0 != "CLOSED" }.map { "\(node.name) \($0)" + detail(of: $0, node) }
         }
         let versions = Set(nodes.compactMap { $0.identity?.version }).sorted()
         return [
@@ -155,7 +155,7 @@ extension ClusterStatus {
             backup,
             oneCluster,
             encryption,
-        ] + [archive, standby, clocks, disclosures, indexes, erasure, memory, catalogue, fence, names, files, volumes].compactMap(\.self)
+        ] + [closing, archive, standby, clocks, disclosures, indexes, erasure, memory, catalogue, fence, names, files, volumes].compactMap(\.self)
     }
 
     private func detail(of alarm: String, _ node: Node) -> String {

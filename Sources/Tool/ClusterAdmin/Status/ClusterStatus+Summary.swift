@@ -35,6 +35,7 @@ extension ClusterStatus {
     /// Whether clients are answered.
     var serving: Summary {
         if let failed = [quorum, oneCluster].first(where: { !$0.holds }) { return Summary(.no, [failed.finding]) }
+        if let closed { return Summary(.no, [closed.headline.description]) }
         guard clients.holds, !clients.warns else { return Summary(.no, [clients.finding]) }
         guard space.holds else { return Summary(.warn, [space.finding]) }
         let queries = nodes.filter(canServe)

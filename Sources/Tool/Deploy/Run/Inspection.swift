@@ -233,6 +233,8 @@ struct Inspection {
 
     private mutating func askCatalogue(_ leader: Administration, _ status: ClusterStatus) async throws {
         let principals = try await leader.list(ListRequest(kind: "principal"))
+        // A closed cluster takes none. A deployment makes them once it is open.
+        if status.closed != nil { registrations = [] }
         registrations.removeAll { new in
             principals.contains { $0["agency"] == new.object["agency"] && $0["code"] == new.object["code"] }
         }

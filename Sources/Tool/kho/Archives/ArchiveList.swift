@@ -26,7 +26,8 @@ extension ArchiveCommand {
         func run() throws {
             let inventory: ArchiveInventory = try archive.open(directory)
             let clusters: [ArchivedCluster] =
-                archive.choice.clusterID == nil ? inventory.clusters : [try archive.cluster(in: inventory)]
+                (archive.choice.clusterID == nil ? inventory.clusters : [try archive.cluster(in: inventory)]).map(
+                    \.present)
             let faults: [Document] = inventory.faults.map {
                 ["file": .string($0.path), "fault": .string($0.reason.description)]
             }

@@ -50,6 +50,7 @@ struct ArchiveRestoration {
         restore.laterMembers = gate.laterMembership?.members ?? []
         restore.earlierTerms = outcome.files
         restore.seen = gate.seen
+        restore.verdict = gate.verdict()
         if gate.laterMembership == nil, restore.former.membership.members != asked.last?.members {
             try await ask([restore.former.membership])
         }
@@ -62,7 +63,7 @@ struct ArchiveRestoration {
             "comparedDigests": .int(Int64(replay.comparedDigests)), "review": .null,
         ]
         outcome.print(report, with: more.members ?? [], to: command.output)
-        command.conclude(archives, gate, configuration)
+        command.conclude(archives, configuration)
     }
 
     /// Throws if one of these memberships speaks against a new cluster.

@@ -85,7 +85,7 @@ extension ArchiveCommand {
                     try own?.checkPieces(on: days)
                     let inventory = try Self.inventory(of: path, key: key, days: days)
                     var drill: ArchiveDrill = .init(
-                        try archive.cluster(in: inventory), of: inventory, key: key, ends: ends, local: own,
+                        try archive.cluster(in: inventory).present, of: inventory, key: key, ends: ends, local: own,
                         acceptsLosses: acceptLoss, days: days)
                     let place: ArchiveScratch
                     if let made = folder { place = made } else { place = try makeScratch(for: inventory, node: node) }

@@ -33,7 +33,7 @@ extension ArchiveCommand {
             let inventory: ArchiveInventory = try archive.open(directory, reaching: period.since)
             let scratch: ArchiveScratch = try space.make(for: inventory.clusters)
             defer { scratch.remove() }
-            let chosen: ArchivedCluster = try period.cluster(in: inventory, id: archive.clusterID())
+            let chosen: ArchivedCluster = try period.cluster(in: inventory, id: archive.clusterID()).present
             let (cluster, isBehind): (ArchivedCluster, Bool) = try await LiveArchive.settled(
                 chosen, in: inventory.folder, for: period)
             let search: WriteSearch = try WriteSearch(

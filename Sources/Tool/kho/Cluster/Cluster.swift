@@ -9,7 +9,7 @@ import Localization
 /// `kho cluster`
 struct ClusterCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "cluster", abstract: "Inspect and configure the cluster.", subcommands: [Status.self, Health.self, Verify.self, Configure.self, Restart.self, Upgrade.self, FenceOld.self, Unfence.self])
+        commandName: "cluster", abstract: "Inspect and configure the cluster.", subcommands: [Status.self, Health.self, Verify.self, Configure.self, Restart.self, Upgrade.self, Open.self, FenceOld.self, Unfence.self])
 
     /// `kho cluster status`
     struct Status: AsyncParsableCommand {

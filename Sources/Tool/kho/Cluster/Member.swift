@@ -28,7 +28,7 @@ struct MemberCommand: ParsableCommand {
         var learner: String
         @Flag(help: "This cluster is a trial: do not fence the old cluster, even if that is down.")
         var trial: Bool = false
-        @Flag(help: "Confirm that you have reviewed the rights of a cluster that release 0.5.0 has restored.")
+        @Flag(help: "Confirm that you have reviewed the rights of a cluster that was restored below level 8.")
         var rightsReviewed: Bool = false
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions

@@ -22,7 +22,8 @@ extension NodeCommand {
                 lost nodes had are gone. A query node can be recovered with role = "storage" in its configuration.
 
                 Later erasures and withdrawals of rights are repeated, as far as the archive of the configuration or \
-                of --archive knows them.
+                of --archive knows them. If only lost nodes may have had some, the new cluster is closed until kho \
+                cluster open --accept-loss.
 
                 The state is copied, so it needs the same space again. The old one is moved to DATA/lost.
 
@@ -90,7 +91,8 @@ extension NodeCommand {
             let gate = try NewClusterGate(archives, in: folder, force: options.force)
             try options.pass(members, obstacle.map { gate.namingGaps($0) })
             try gate.passGaps()
-            try confirm(found, configuration.name, gate)
+            recovery.verdict = gate.verdict(hasAllWrites: members.proveLog(of: configuration.name))
+            try confirm(found, configuration.name)
             var passed = GateOutcome()
             if let folder, gate.changesState {
                 let contents = try told { () throws(RestoreError) in try recovery.contents() }
@@ -113,7 +115,9 @@ extension NodeCommand {
             }
             bar.finish()
             try options.noteTime(outcome.founding.time, after: found, in: configuration.data)
-            passed.print(Self.report(outcome, found, configuration.name), to: output)
+            let isClosed = NewClusterGate.tell(closedBy: outcome.closedBy, in: configuration.data)
+            passed.print(
+                Self.report(outcome, found, configuration.name), with: [.init("closed", .bool(isClosed))], to: output)
             archives.adviseLogs()
             NewClusterOptions.adviseBackup(configuration)
             let others: String = found.membership.members.map(\.name).filter { $0 != configuration.name }
@@ -122,11 +126,10 @@ extension NodeCommand {
             StandardStreams.note("keep the audit files of \(others): no other node has the acts that they answered")
         }
 
-        private func confirm(_ found: FormerCluster, _ node: String, _ gate: NewClusterGate) throws(CommandError) {
+        private func confirm(_ found: FormerCluster, _ node: String) throws(CommandError) {
             let time = TimestampText.write(found.time)
             StandardStreams.note(
                 "the last entry of \(node) is \(found.last.index), of \(time); what was written later is lost")
-            gate.warnOfUnknown()
             let typed: String
             if let cluster {
                 typed = cluster

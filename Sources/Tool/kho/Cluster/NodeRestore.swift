@@ -22,7 +22,8 @@ extension NodeCommand {
                 cluster cannot join it. Whatever was written after the backup is lost.
 
                 Later erasures and withdrawals of rights are repeated, as far as an archive knows them: the one of the \
-                configuration or of --archive, and the files beside the backup.
+                configuration or of --archive, and the files beside the backup. Without one, or after a gap that \
+                --force passes, the new cluster is closed until kho cluster open --accept-loss.
 
                 The command first asks the backup's members. It refuses to take the place of one while others still \
                 run. A trial on a node with another name and address is allowed.
@@ -78,11 +79,12 @@ extension NodeCommand {
             restore.laterMembers = gate.laterMembership?.members ?? []
             restore.earlierTerms = outcome.files
             restore.seen = gate.seen
+            restore.verdict = gate.verdict()
             let report = try ArchiveScratch.finishing(in: folder) { () throws(CommandError) in
                 try carryOut(restore, configuration, bar)
             }
             outcome.print(report, to: output)
-            conclude(archives, gate, configuration)
+            conclude(archives, configuration)
         }
 
         /// Decrypts the backup for the gate. Its damage is told as it is without the gate.
@@ -110,8 +112,7 @@ extension NodeCommand {
         }
 
         /// The command's last words.
-        func conclude(_ archives: ReachedArchives, _ gate: NewClusterGate, _ configuration: NodeConfiguration) {
-            gate.warnOfUnknown()
+        func conclude(_ archives: ReachedArchives, _ configuration: NodeConfiguration) {
             guard !options.dryRun else { return }
             archives.adviseLogs()
             NewClusterOptions.adviseBackup(configuration)
@@ -152,6 +153,7 @@ extension NodeCommand {
                 .init("newClusterID", .string(outcome.cluster.description)),
                 .init("newIndex", .int(Int64(index.rawValue))),
                 .init("newTime", .string(TimestampText.write(time.milliseconds))),
+                .init("closed", .bool(NewClusterGate.tell(closedBy: outcome.closedBy, in: configuration.data))),
             ]
             let line = NodeCommand.heading(newCluster: outcome.cluster, index, time)
             return outcome.content.report(Self.schema, more, below: line)

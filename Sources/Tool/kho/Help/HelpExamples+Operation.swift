@@ -5,6 +5,7 @@ extension HelpExamples {
         "cluster configure": "kho cluster configure --read-mode lease",
         "cluster fence": "kho cluster fence 7c1e52a09b3d4f6e8a1c0d2b5e7f9a34",
         "cluster unfence": "kho cluster unfence --admin-endpoints n1:7402 --yes",
+        "cluster open": "kho cluster open --accept-loss",
         "cluster restart": "kho cluster restart q1 n2 --patience 5m",
         "member add": "kho member add --learner n4:7402",
         "member promote": "kho member promote n4",

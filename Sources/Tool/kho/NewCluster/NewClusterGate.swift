@@ -1,7 +1,9 @@
+import Catalogue
 import ClusterAdmin
 import Console
 import Core
 import Localization
+import NodeFiles
 import Recovery
 import Replay
 import Store
@@ -38,8 +40,41 @@ struct NewClusterGate {
         }
     }
 
-    /// Says what may be back.
-    func warnOfUnknown() { archives.warnOfUnknown(gaps: gate.account.gaps) }
+    // MARK: Closing
+
+    /// Closes the new cluster if its data may lack more than an archive's last seconds, and says so.
+    ///
+    /// - Parameter hasAllWrites: the source is known to have every committed entry.
+    func verdict(hasAllWrites: Bool = false) -> Founding.Verdict {
+        let (account, last) = (gate.account, archives.source.last)
+        var cause: Closing.Cause?
+        if archives.hasUnreadFolder || archives.isArchived && !(account.gaps.isEmpty && missingEnds.isEmpty) {
+            cause = .gap
+        } else if !archives.reachesSource, !hasAllWrites {
+            cause = .noArchive
+        }
+        let closing = cause.map { Closing($0, of: archives.source.cluster, end: last.index, at: last.time) }
+        if let closing {
+            StandardStreams.note("the new cluster will show no record at first: \(Message.relayed(closing.sentence))")
+        } else if !hasAllWrites {
+            StandardStreams.warn("repeat any erasure or revocation that followed \(account.end.phrase)")
+        }
+        return Founding.Verdict(closing: closing) { account.repairs($0) }
+    }
+
+    /// Says how the new cluster comes to serve. Returns whether it is closed, or waits for a review in place of that.
+    static func tell(closedBy closings: [Closing], in data: String) -> Bool {
+        let isReviewDue = RightsReview(directory: data).isDue
+        guard isReviewDue || !closings.isEmpty else { return false }
+        for closing in closings { StandardStreams.note("the cluster is closed: \(Message.relayed(closing.sentence))") }
+        StandardStreams.note(
+            isReviewDue
+                ? "repeat the lost revocations, then add the first member with --rights-reviewed"
+                : ClusterStatus.openingAdvice)
+        return true
+    }
+
+    // MARK: The source
 
     /// False if the source can be taken as it is, without a copy.
     var changesState: Bool { gate.changesState || archives.hasReplacedEntries }

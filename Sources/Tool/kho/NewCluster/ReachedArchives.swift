@@ -53,6 +53,11 @@ struct ReachedArchives {
     private(set) var account: GateAccount
     /// Whether anything shows a log of the source's name in an archive. Otherwise the cluster is taken to have had no archive.
     private(set) var isArchived: Bool = false
+    /// Whether the pieces reach the source's time, but for a healthy archive's lag. Otherwise they tell nothing of what
+    /// followed.
+    private(set) var reachesSource: Bool = false
+    /// Whether a folder with pieces could not be read.
+    private(set) var hasUnreadFolder: Bool = false
     /// Whether a node has entries that its cluster has replaced. They may be grants.
     private(set) var hasReplacedEntries: Bool = false
     private var inventories: [ArchiveInventory] = []
@@ -93,6 +98,11 @@ struct ReachedArchives {
             || notedEnds.contains { note in
                 note.cluster == source.cluster || clusters.contains { $0.id == note.cluster }
             }
+        let earliest = source.last.time.milliseconds - Limits.archiveLagSecondsMax * 1_000
+        reachesSource = clusters.contains { cluster in
+            !ids.contains(cluster.id) && (cluster.id == source.cluster || cluster.descent?[source.cluster] != nil)
+                && cluster.endOfPieces?.time.milliseconds ?? .min >= earliest
+        }
         let own = clusters.first { $0.id == source.cluster }
         var last = source.last
         var log: [LogEntry] = []
@@ -134,6 +144,7 @@ struct ReachedArchives {
             notedEnds += notes
         } catch {
             if isNamed { throw error }
+            if isArchive { hasUnreadFolder = true }
             if isArchive || isExpected { StandardStreams.warn(error.message) }
         }
     }
@@ -199,37 +210,6 @@ struct ReachedArchives {
         StandardStreams.tell("  \(command.description + choice)")
         guard mayAsk, Confirmation.isPossible else { return }
         try Confirmation.ask("go on with the earlier data", act: "", remedy: "", refusal: "nothing was changed")
-    }
-
-    /// Says what may be back.
-    func warnOfUnknown(gaps: [GateAccount.Gap]) {
-        guard isArchived else {
-            return StandardStreams.warn(
-                """
-                no archive was found (--archive names one), so records that were erased after \(source.last.phrase) \
-                come back, and rights that were revoked since are in force again
-                """)
-        }
-        if let first = gaps.map({ $0.after ?? .zero }).min() {
-            guard first > .zero else {
-                return StandardStreams.warn(
-                    """
-                    erased records and revoked rights may be back, and the archive does not show since when it is \
-                    incomplete
-                    """)
-            }
-            let since = TimestampText.write(first.milliseconds)
-            return StandardStreams.warn(
-                """
-                the archive is incomplete after \(since): records that were erased since may come back, and rights \
-                that were revoked since may be in force again
-                """)
-        }
-        StandardStreams.warn(
-            """
-            the archive knows nothing after \(account.end.phrase): records that were erased since come back, and rights that \
-            were revoked since are in force again
-            """)
     }
 
     /// Names the command that returns the old query nodes' disclosure logs, if a folder has some.

@@ -73,6 +73,8 @@ public enum KhoErrorCode
     OutcomeUnknown = 5005,
     /// <summary>The cluster is short of room for this write.</summary>
     LowSpace = 5006,
+    /// <summary>The cluster is closed, because it may have lost erasures and revocations.</summary>
+    Closed = 5007,
     /// <summary>The session has ended.</summary>
     SessionEnded = 6001,
     /// <summary>The sequence number is too old for its answer to be known.</summary>

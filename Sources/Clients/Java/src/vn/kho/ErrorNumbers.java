@@ -51,7 +51,7 @@ final class ErrorNumbers {
             entry(4002, "LIMIT_REACHED", 429),
             entry(UNAVAILABLE, "UNAVAILABLE", 503), entry(5002, "STALE", 503), entry(5003, "GOING_AWAY", 503),
             entry(5004, "SHUTTING_DOWN", 503), entry(OUTCOME_UNKNOWN, "OUTCOME_UNKNOWN", 503),
-            entry(LOW_SPACE, "LOW_SPACE", 503), entry(SESSION_ENDED, "SESSION_ENDED", 410),
+            entry(LOW_SPACE, "LOW_SPACE", 503), entry(5007, "CLOSED", 503), entry(SESSION_ENDED, "SESSION_ENDED", 410),
             entry(SEQUENCE_TOO_OLD, "SEQUENCE_TOO_OLD", 410), entry(CANCELLED, "CANCELLED", 499),
             entry(INTERNAL, "INTERNAL", 500));
 
