@@ -31,7 +31,8 @@ extension ProcessTests {
             return last.contains("KHO-5007")
         }
         for line in [
-            "get dan N4 --consistency stale:1h", "scan dan", "count dan", "export dan --format csv", "watch dan",
+            "get dan N4 --consistency stale:1h", "scan dan", "count dan", "export dan --format csv",
+            "watch dan --position \(small.folder)/position",
             "put dan N9 note=x", "delete dan N4 --yes",
         ] {
             let result = try await small.run(line.split(separator: " ").map(String.init), as: "so", seconds: 60)
@@ -55,7 +56,7 @@ extension ProcessTests {
         }
         func erase(_ key: String) async throws {
             let result = try await small.run(["delete", "dan", key, "--erase", "--yes"], as: "so", seconds: 60)
-            try #require(result.output.contains("erased"), "\(result.errors)")
+            try #require(result.status == 0, "\(result.errors)")
         }
         func rewind() async throws {
             halt()

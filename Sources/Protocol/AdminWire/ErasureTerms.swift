@@ -57,7 +57,7 @@ package struct MemberTerms: AdminObject {
     package var archiveDays: Int64?
     /// Its pieces are stored through this index.
     package var archivedIndex: Int64?
-    /// It has the alarm `ARCHIVE`.
+    /// It has the alarm `ARCHIVE`, and writes no pieces.
     package var cannotArchive: Bool = false
     /// Its archive's folder has a backup or pieces beyond their term.
     package var hasOverdueFiles: Bool = false

@@ -27,6 +27,8 @@ package struct ArchiveStatus: AdminObject {
     package var trouble: String?
     /// Whether that is since the archive has a history that the cluster has lost.
     package var hasLostHistory: Bool = false
+    /// Whether the node archives in spite of its trouble. It is not sent.
+    package var goesOn: Bool = false
 
     package init() {}
 

@@ -52,7 +52,7 @@ final class ArchiveLane: @unchecked Sendable {
         signal { shared.isStopping = true }
         return locked {
             condition.wait(atMostNanoseconds: limit) { !shared.isRunning }
-            return !shared.isRunning && shared.outcome.trouble == nil
+            return !shared.isRunning && (shared.outcome.trouble == nil || shared.outcome.goesOn)
         }
     }
 
@@ -78,6 +78,7 @@ final class ArchiveLane: @unchecked Sendable {
         var status: ArchiveStatus = .init()
         status.trouble = trouble()?.description
         status.hasLostHistory = known.outcome.hasLostHistory
+        status.goesOn = known.outcome.goesOn && trouble() == known.outcome.trouble
         var waiting: [Int64?] = [report?.oldestInOutbox, known.outcome.oldestLine]
         if inputs.committed != nil {
             // Before the first round the replica does not know where the pieces end.
@@ -127,7 +128,7 @@ final class ArchiveLane: @unchecked Sendable {
             if outcome.hasMore { continue }
             if isLast { return }
             let usual: UInt64 = outcome.isComparing ? Self.comparingNanoseconds : Self.pauseNanoseconds
-            let pause: UInt64 = outcome.trouble == nil ? usual : Self.retryNanoseconds
+            let pause: UInt64 = outcome.trouble == nil || outcome.hasLostHistory ? usual : Self.retryNanoseconds
             locked { condition.wait(atMostNanoseconds: pause) { shared.isStopping } }
         }
     }

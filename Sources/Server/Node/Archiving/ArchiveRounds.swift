@@ -12,6 +12,8 @@ final class ArchiveRounds {
         var oldestLine: Int64?
         var trouble: ArchiveTrouble?
         var hasLostHistory: Bool = false
+        /// Whether the trouble is only a lost history, beside which the node archives the present one.
+        var goesOn: Bool = false
         /// Whether more entries wait, so that the next round should follow at once.
         var hasMore: Bool = false
         /// Whether the log is not compared with the folder yet. Until then, a cluster that was put back serves.
@@ -60,7 +62,7 @@ final class ArchiveRounds {
         let now: MonotonicTime = .now()
         let awaitsBackup: Bool = WallClock.now() - (outcome.report?.lacksBackupSince ?? 0) < Self.awaitMilliseconds
         let needsUpkeep: Bool = now >= nextUpkeep || awaitsBackup || outcome.trouble != nil || isLast
-        (outcome.trouble, outcome.hasLostHistory, outcome.hasMore) = (nil, false, false)
+        (outcome.trouble, outcome.hasLostHistory, outcome.hasMore, outcome.goesOn) = (nil, false, false, false)
         do throws(ArchiveTrouble) {
             // While the file cannot be read, an open archive goes on with the keys that it has.
             switch keys.follow(try ArchiveTrouble.key(of: inputs.configuration), at: now, isLast: isLast) {
@@ -159,6 +161,7 @@ final class ArchiveRounds {
             inputs.noteLostHistory()
         case .disk, .unknownKey: break
         }
+        if case .rewound = error { outcome.goesOn = outcome.trouble == nil }
         if outcome.trouble == nil { outcome.trouble = ArchiveTrouble(error, inputs.configuration) }
     }
 }

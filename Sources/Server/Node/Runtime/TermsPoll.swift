@@ -68,6 +68,6 @@ extension MemberTerms {
         archiveDays = configuration.role == .storage ? configuration.archive.map { Int64($0.keepDays) } : nil
         guard archiveDays != nil, let status = archive?.status(oldestCommand: nil, now: WallClock.now()) else { return }
         archivedIndex = status.storedIndex
-        (cannotArchive, hasOverdueFiles) = (status.trouble != nil, status.overdue != nil)
+        (cannotArchive, hasOverdueFiles) = (status.trouble != nil && !status.goesOn, status.overdue != nil)
     }
 }

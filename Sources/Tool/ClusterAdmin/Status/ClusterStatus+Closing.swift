@@ -29,6 +29,8 @@ extension ClosedStatus {
 
     /// For a command that would leave the cluster closed.
     package var error: CommandError {
-        .checkFailed(headline, details: reasons.map(Message.relayed), remedy: ClusterStatus.openingAdvice)
+        let recovery: Message = "if an archive has what was lost, kho restore or kho node recover repeats it"
+        return .checkFailed(
+            headline, details: reasons.map(Message.relayed) + [recovery], remedy: ClusterStatus.openingAdvice)
     }
 }
