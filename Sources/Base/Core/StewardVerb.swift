@@ -26,7 +26,7 @@ package enum StewardVerb: String, CaseIterable, Sendable {
     /// A member of a request. The raw value is its name in the document.
     package enum Member: String, Sendable {
         case code, dataset, consumer, consumerAgency, actions, fields, purpose, from, until, recordsADay
-        case reference, reason, urgent, cancel, seen, also, consumerGroup, members
+        case reference, reason, urgent, cancel, seen, also, consumerGroup, members, lift
         case condition = "where"
     }
 
@@ -53,9 +53,12 @@ package enum StewardVerb: String, CaseIterable, Sendable {
     /// Whether the owner may say by `seen` which state of the object the verb is meant for.
     package var takesSeen: Bool { self == .approve || self == .review || self == .offer || isPause }
 
-    /// The members that a steward may send beside `code`. The node compares `seen`, and keeps it out of the log.
-    /// Over HTTP a review has the body of the verbs without `seen`.
-    package var members: [Member] { loggedMembers(at: .newest) + (takesSeen && self != .review ? [.seen] : []) }
+    /// The members that a steward may send beside `code`. The node judges `seen` and `lift`, and keeps them out of the
+    /// log. Over HTTP a review has the body of the verbs without `seen`.
+    package var members: [Member] {
+        loggedMembers(at: .newest) + (takesSeen && self != .review ? [.seen] : [])
+            + (self == .approve || isPause ? [.lift] : [])
+    }
 
     private func loggedMembers(at level: Level) -> [Member] {
         let members: [Member] = level.knowsGroups ? [.members] : []

@@ -99,7 +99,8 @@ extension OpenAPIStewardship {
                 ]),
             object("FurtherDecision", decision),
             object(
-                "GroupMember", ["code": text, "name": text, "state": state], ["last": one("Stamp"), "former": truth]),
+                "GroupMember", ["code": text, "name": text, "state": state],
+                ["last": one("Stamp"), "reference": text, "former": truth]),
         ]
     }
 

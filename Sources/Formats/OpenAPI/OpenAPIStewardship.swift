@@ -144,6 +144,8 @@ struct OpenAPIStewardship {
         case .reason: ["type": "string", "minLength": 1, "maxLength": .int(Int64(Limits.reasonBytes))]
         case .seen: described("For the owner: the `seen` that it has read. Refused if the object has changed since")
         case .urgent: ["type": "boolean", "description": "Without notice; at once, if `from` is left out"]
+        case .lift:
+            ["type": "boolean", "description": "Also lifts a suspension, or days of the pause that this one replaces"]
         case .cancel: ["type": "boolean", "description": "Instead of the others: ends the pause"]
         }
     }

@@ -142,7 +142,7 @@ package final class AccessPlan: Sendable {
                 grants.append(Grant(actions: .read, fields: fields(ofClassOf: dataset), condition: nil, source: .datasetClass(.open)))
             }
         } else if principal.active, principal.role == .consumer {
-            if principal.agency == dataset.owner {
+            if principal.owns(dataset) {
                 grants.append(Grant(actions: [.read, .write], fields: all, condition: nil, source: .owner))
             }
             if showsEverybody(dataset, level: level) {
@@ -281,7 +281,7 @@ package final class AccessPlan: Sendable {
         }
     }
 
-    /// Whether the principal is a system of the dataset's owner.
+    /// Whether the principal has the owner's rights.
     package var isOwner: Bool { grants.contains { $0.source == .owner } }
 
     /// The action by which the principal reads a record whose key it has, to compare it: `get`, unless a right

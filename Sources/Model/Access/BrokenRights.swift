@@ -50,7 +50,8 @@ package enum BrokenRights {
     /// A principal's agency and its role never change.
     private static func continues(_ before: Principal?, as after: Principal) -> Bool {
         guard let before else { return false }
-        return before.active == after.active && before.attributes.count == after.attributes.count
+        return before.active == after.active && before.isLimited == after.isLimited
+            && before.attributes.count == after.attributes.count
             && before.attributes.allSatisfy(after.attributes.contains)
     }
 

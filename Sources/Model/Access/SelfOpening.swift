@@ -25,7 +25,7 @@ package enum SelfOpening {
     /// one is open under another that comes later. Costs by the square of the number of agreements between the two.
     package static func findings(for principal: Principal, dataset: Dataset, in catalogue: Catalogue) -> [Finding] {
         // The owner sees every record anyway.
-        guard principal.role == .consumer, principal.agency != dataset.owner else { return [] }
+        guard principal.role == .consumer, !principal.owns(dataset) else { return [] }
         let agreements = catalogue.agreements(of: principal, about: dataset.id).filter { $0.state != .revoked && $0.state != .ended }
         let writing = agreements.filter { $0.actions.contains(.write) }
         guard !writing.isEmpty else { return [] }

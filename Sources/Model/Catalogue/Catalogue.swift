@@ -87,7 +87,7 @@ package struct Catalogue: Equatable, Sendable {
     package func mayGrant(_ dataset: Dataset, to principal: Principal?) -> Bool {
         guard dataset.sharing == .sharedOnRequest else { return true }
         guard let principal else { return false }
-        return principal.agency == dataset.owner || !agreements(of: principal, about: dataset.id).isEmpty
+        return principal.owns(dataset) || !agreements(of: principal, about: dataset.id).isEmpty
     }
 
     /// The agreements about the dataset, in the order of their making.

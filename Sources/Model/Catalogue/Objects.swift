@@ -35,6 +35,14 @@ package struct Principal: Equatable, Sendable {
     package var steward = false
     /// Whether the stewards' pages let it upload, and show it its own agency's personal data. Only a steward can.
     package var clerk: Bool = false
+    /// Whether it has only what a system of any other agency would have, and its agreements. Only a consumer can.
+    package var isLimited: Bool = false
+
+    /// Whether it has the owner's rights to the dataset, while it is active. No other rule makes a principal the owner.
+    package func owns(_ dataset: Dataset) -> Bool { role == .consumer && agency == dataset.owner && !isLimited }
+
+    /// Whether it decides for its agency. A limited one could otherwise approve its own agreements.
+    package var actsAsSteward: Bool { steward && !isLimited }
 
     /// Nobody in particular. No catalogue has it, so no agreement can name it and no write be by it.
     package static let anonymous = Principal(
@@ -281,6 +289,13 @@ package struct Agreement: Equatable, Sendable {
 }
 
 extension Level {
+    /// Whether entries are judged by these rules:
+    /// - A key is at least as sensitive as its parts.
+    /// - A principal can be `limited`.
+    /// - A member that is stopped under one agreement waits under the next, and letters about members stay with them.
+    /// - A document can say what is `withdrawn`.
+    package var grantsNothingByOmission: Bool { self >= .eight }
+
     /// How many objects of a kind can be made. A catalogue that has more keeps them.
     ///
     /// Nodes tell the digests and indexes of all datasets, and the certificates of all principals, in one frame each.

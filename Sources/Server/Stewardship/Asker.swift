@@ -57,7 +57,7 @@ package enum Asker: Equatable, Sendable {
         switch principal.role {
         // The client port is reached from more networks, so an administrator's certificate has no power there.
         case .administrator: self = caller.isOnAdministrationPort ? .administrator : .system
-        case .consumer: self = principal.steward ? .steward(of: principal.agency) : .system
+        case .consumer: self = principal.actsAsSteward ? .steward(of: principal.agency) : .system
         case .gateway: self = .system
         }
     }

@@ -36,6 +36,8 @@ extension Catalogue {
         if let members, let agreement = agreement(code: result.code) {
             let states = members.map { Document.Member($0, .string(agreement[member: $0].state.rawValue)) }
             terms.append(.init("members", .object(states)))
+            let letters = Set(members.compactMap { agreement[member: $0].letters.last }).sorted()
+            if !letters.isEmpty { terms.append(.init("memberReferences", .array(letters.map { .string($0) }))) }
         }
         if let pause = whole["meta"]?["pause"] {
             terms.append(.init("pause", .object(pause.members(named: ["from", "until"]))))

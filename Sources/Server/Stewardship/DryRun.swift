@@ -5,7 +5,7 @@ import Wire
 
 /// What a command would do, found on a copy of the catalogue.
 struct DryRun: Sendable {
-    /// The command for the log: without `seen`, and in its place bound to the catalogue, if the level allows that.
+    /// The command for the log: without `seen` and `lift`, and bound to the catalogue where their checks need that.
     let command: StewardCommand
     /// The catalogue after the command.
     let outcome: Catalogue
@@ -39,9 +39,14 @@ struct DryRun: Sendable {
                 stamp.principal == catalogue.path(of: principal), (stamp.endUser ?? "") == command.endUser
             else { throw .refused(.changedSinceSeen) }
         }
+        let lifts: Bool = request.document["lift"] == true
+        do throws(CatalogueError) {
+            for made in result.results { try copy.expectNoOmission(in: made, by: command.document, since: catalogue) }
+            if !lifts { try copy.expectNoLifting(by: command, since: catalogue, at: state.time) }
+        } catch { throw StewardError(Rejection(of: StewardCommandError.refused(error))) }
         (self.command, self.seen, outcome) = (command, seen, copy)
         var members: [Document.Member] = result.answer.members ?? []
-        if command.verb == .approve, expected == nil, command.members == nil,
+        if command.verb == .approve, expected == nil, !lifts, command.members == nil,
             let warning = object?.agreement?.approvalWarning
         {
             members.append(.init("warnings", [.string(warning)]))
@@ -51,7 +56,7 @@ struct DryRun: Sendable {
         if case .steward(let agency) = asker, !command.takesAway { throttled = agency } else { throttled = nil }
     }
 
-    /// Separates the command for the log from `seen`.
+    /// Separates the command for the log from `seen` and `lift`.
     private static func split(
         _ request: StewardCommand, in catalogue: Catalogue
     ) throws(StewardError) -> (command: StewardCommand, seen: String?) {
@@ -64,15 +69,16 @@ struct DryRun: Sendable {
             let detail: String = "this needs level \(Level.seven); kho cluster upgrade raises the level"
             throw .refused(WireError(.refused, path: member, detail: detail))
         }
-        var members: [Document.Member] = request.document.members ?? []
-        guard request.verb.takesSeen, let index = members.firstIndex(where: { $0.name == "seen" }) else {
-            return (request, nil)
-        }
-        let seen: Document = members.remove(at: index).value
+        guard request.verb.takesSeen, request.document.members != nil else { return (request, nil) }
+        let seen: Document = request.document["seen"] ?? .null
         guard seen == .null || seen.string != nil else { throw .invalid("seen", "expected a text") }
         var command: StewardCommand = request
-        command.document = .object(members)
-        if seen != .null, catalogue.level.guardsDecisions { command.policyIndex = catalogue.policyIndex }
+        command.document = request.document.removing("seen")
+        if request.verb.members.contains(.lift) { command.document = command.document.removing("lift") }
+        // A suspension may come between this check and the entry.
+        if seen != .null || command.narrows, catalogue.level.guardsDecisions {
+            command.policyIndex = catalogue.policyIndex
+        }
         return (command, seen.string)
     }
 }

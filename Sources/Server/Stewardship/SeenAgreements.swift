@@ -150,7 +150,7 @@ struct SeenAgreements {
         ]
     }
 
-    /// The member `members`: `{code, name, state, last?}` of each, and of former ones that are suspended or revoked.
+    /// The member `members`: `{code, name, state, reference?, last?}` of each, and of former ones that are stopped.
     ///
     /// - Parameter isBrief: leaves out all but those that wait.
     private func states(in agreement: Agreement, isBrief: Bool) -> [Document.Member] {
@@ -164,7 +164,7 @@ struct SeenAgreements {
             let state = agreement.state(ofMember: code)
             let system = catalogue.principal(path: code)
             let agency = (system.flatMap { catalogue.agency($0.agency) } ?? catalogue.agency(code: code))?.name ?? code
-            var members = state.document.members(named: ["code", "state"])
+            var members = state.document.members(named: ["code", "state", "reference"])
             members.append(.init("name", .string(system.map { "\(agency) (\($0.name))" } ?? agency)))
             if let stamp = state.stamp { members.append(.init("last", asker.shown(stamp, in: catalogue).document)) }
             if group.member(code) == nil { members.append(.init("former", true)) }

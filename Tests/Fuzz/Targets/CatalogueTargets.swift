@@ -33,7 +33,7 @@ let catalogueTargets = [
             agreement.starBound = 7
             return [
                 Agency(id: AgencyID(2), code: "a", name: "A").encoded(), principal.encoded(), dataset.encoded(), agreement.encoded(),
-                Withdrawal(agreement).encoded(),
+                try someCatalogue().withdrawal(of: agreement).encoded(),
             ] + (try stampedObjects() + groupObjects())
         }),
     FuzzTarget(

@@ -109,6 +109,8 @@ import Testing
             #expect(try await second.use(.approve, approval)?.cause == .changedSinceSeen)
             #expect(try await second.use(.suspend, ["code": "stat-all"]) == nil)
             #expect(try await first.use(.approve, approval) == .changedSinceSeen)
+            let lower: Document = ["code": "stat-all", "recordsADay": 5, "seen": try await first.seen()]
+            #expect(try await first.use(.approve, lower)?.path == "lift")
             #expect(try await first.agreement()["state"] == "suspended")
             #expect(try await first.use(.approve, ["code": "stat-all", "seen": first.seen()]) == nil)
             #expect(try await first.agreement()["state"] == "approved")

@@ -108,9 +108,7 @@ final class GroupTwins {
         case 9:
             letters += 1
             shared[number].terms = someTerms()
-            let model = shared[number]
-            let stopped = model.byOwner.union(model.byAdministrator).union(model.revoked)
-            let accepted = members[model.group]?.filter { stopped.isDisjoint(with: [$0, String($0.prefix(1))]) }
+            let accepted = members[shared[number].group]?.filter { !isStoppedAnywhere($0) }
             shared[number].waiting.subtract(accepted ?? [])
             try grouped.edit(.agreement, document(number, "consumerGroup", shared[number].group))
         case 10:
@@ -121,6 +119,12 @@ final class GroupTwins {
         try expand()
     }
 
+    /// Whether any agreement is suspended or revoked for a system of this member.
+    private func isStoppedAnywhere(_ member: String) -> Bool {
+        shared.flatMap { $0.byOwner.union($0.byAdministrator).union($0.revoked) }
+            .contains { $0.hasPrefix(member) || member.hasPrefix($0) }
+    }
+
     private func isValid(_ codes: Set<String>) -> Bool {
         !codes.contains { $0.contains("/") && codes.contains(String($0.prefix(1))) }
     }
@@ -129,8 +133,9 @@ final class GroupTwins {
         let old = members[group] ?? []
         left[group] = (left[group] ?? []).union(old).subtracting(codes)
         members[group] = codes
-        for number in shared.indices where shared[number].group == group && shared[number].isOwners {
-            shared[number].waiting.formUnion(codes.subtracting(old))
+        for number in shared.indices where shared[number].group == group {
+            let waiting = codes.subtracting(old).filter { shared[number].isOwners || isStoppedAnywhere($0) }
+            shared[number].waiting.formUnion(waiting)
         }
     }
 

@@ -119,7 +119,10 @@ package final class RandomHistory {
             try change(system: pick(Self.systems), [:], verb: pick([.activate, .activate, .deactivate, .delete]))
         case 9:
             let attributes: [Document] = [["xa": "1"], ["xa": "2"], ["xa": ["1", "3"]], .null]
-            let members: Document = ["attributes": pick(attributes), "steward": .bool(pick([true, false]))]
+            let members: Document = [
+                "attributes": pick(attributes), "steward": .bool(pick([true, false])),
+                "limited": .bool(pick([true, false, false])),
+            ]
             try change(system: pick(Self.systems), members)
         case 10, 11: try changeDataset()
         case 12: try pause(code)
@@ -141,7 +144,7 @@ package final class RandomHistory {
     private func owner() throws -> Principal {
         let catalogue = try archive.catalogue
         let agency = catalogue.dataset(code: "houses")?.owner
-        return catalogue.principals.first { $0.agency == agency && $0.active } ?? Principal.anonymous
+        return catalogue.principals.first { $0.agency == agency && $0.active && !$0.isLimited } ?? Principal.anonymous
     }
 
     private func write(_ key: String, isErasure: Bool) throws {

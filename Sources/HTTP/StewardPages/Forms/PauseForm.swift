@@ -98,6 +98,8 @@ struct PauseForm: Form {
         guard answers.data["cancel"].isEmpty else { return answers.set(.cancel, true) }
         let isUrgent: Bool = !answers.data["urgent"].isEmpty
         if isUrgent { answers.set(.urgent, true) }
+        // The check page names the pause that this one replaces.
+        if pending != nil { answers.set(.lift, true) }
         let from: LocalDay? = answers.day("from", missing: say("Enter the first day of the pause"))
         if let from {
             answers.set(.from, day: from)

@@ -58,6 +58,7 @@ extension Catalogue {
         func lacks(_ members: String...) -> Bool { members.allSatisfy { change.document[$0] == nil } }
         // The state machine of a lower level can only call it an unknown member.
         if change.kind == .principal, !lacks("clerk"), !level.knowsClerks { throw .needs(.five, at: "clerk") }
+        for name in ["limited", Withdrawn.key] where !lacks(name) && level < .eight { throw .needs(.eight, at: name) }
         if let member = change.document.memberOfLevelSeven, level < .seven { throw .needs(.seven, at: member) }
         let message: String
         if change.kind == .dataset, lacks("owner", "fields"), dataset(code: code) == nil {
@@ -388,7 +389,7 @@ extension Document {
         return .object(members + others.filter { self[$0.name] == nil })
     }
 
-    fileprivate func removing(_ name: String) -> Document {
+    package func removing(_ name: String) -> Document {
         .object((members ?? []).filter { !$0.name.utf8.elementsEqual(name.utf8) })
     }
 

@@ -23,7 +23,7 @@ extension Catalogue {
         case .agreement:
             guard let agreement = agreement(code: code) else { throw missing(agreements.map(\.code)) }
             try expectOver([agreement], at: time)
-            return try remove(kind, agreement.id.rawValue, code: code, leaving: Withdrawal(agreement))
+            return try remove(kind, agreement.id.rawValue, code: code, leaving: self.withdrawal(of: agreement))
         case .principal:
             let agency = try agency(reader, "agency")
             guard let principal = principal(agency: agency.id, code: code) else {
@@ -131,7 +131,7 @@ extension Catalogue {
         _ kind: ObjectKind, _ number: UInt32, code: String, leaving withdrawal: Withdrawal? = nil,
         with agreements: [Agreement] = []
     ) throws(CatalogueError) -> CatalogueResult {
-        let withdrawn = try remember((withdrawal.map { [$0] } ?? []) + agreements.map { Withdrawal($0) })
+        let withdrawn = try remember((withdrawal.map { [$0] } ?? []) + agreements.map(self.withdrawal(of:)))
         remove(kind, number)
         for agreement in agreements.reversed() { remove(.agreement, agreement.id.rawValue) }
         var result = CatalogueResult(effect: .deleted, kind: kind, code: code, stored: nil)

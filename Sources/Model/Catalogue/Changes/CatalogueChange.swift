@@ -121,6 +121,13 @@ extension Catalogue {
     package mutating func applyCompleted(
         _ change: CatalogueChange, by actor: PrincipalID? = nil, at index: LogIndex, time: LogTime
     ) throws(CatalogueError) -> (result: CatalogueResult, whole: CatalogueChange?) {
+        if change.verb == .apply, level.grantsNothingByOmission, let withdrawn = try Withdrawn(in: change, at: level) {
+            var rest = change
+            rest.document = change.document.removing(Withdrawn.key)
+            var done = try applyCompleted(rest, by: actor, at: index, time: time)
+            take(withdrawn, into: &done.result, by: actor, at: index, time: time)
+            return done
+        }
         let completed = try completed(change)
         guard let whole = completed.change else {
             let code = change.document.code("code") ?? ""
@@ -182,7 +189,7 @@ extension Catalogue {
         if document["identities"] != nil, !level.knowsIssuers { throw Self.issuersUnknown(path: "identities") }
         try expectStewardship(for: document["steward"], at: "steward", of: "principals")
         let members = ["code", "agency", "role", "name", "attributes", "active"] + (level.knowsStewardship ? ["steward"] : [])
-            + (level.knowsClerks ? ["clerk"] : [])
+            + (level.knowsClerks ? ["clerk"] : []) + (level.grantsNothingByOmission ? ["limited"] : [])
         let reader = try DocumentReader(document, level: level, allowed: level.knowsIssuers ? members + ["identities"] : members)
         let code = try reader.code("code")
         let agency = try agency(reader, "agency")
@@ -215,10 +222,14 @@ extension Catalogue {
         let clerk = try reader.bool("clerk", default: false)
         // The mark goes with the post, so that it never holds up a dismissal.
         guard !clerk || steward || old?.clerk == true || document["steward"] == false else { throw CatalogueError(path: "clerk", message: "only a steward can be a clerk") }
+        let isLimited = try reader.bool("limited", default: false)
+        guard !isLimited || role == .consumer else {
+            throw CatalogueError(path: "limited", message: "only a consumer can be limited")
+        }
         let principal = Principal(
             id: PrincipalID(try freshID(keeping: old?.id.rawValue, principals.count, of: .principal)), code: code, agency: agency.id, role: role, name: name,
             attributes: attributes, active: active, identities: try identities(reader, role: role, old: old), steward: steward,
-            clerk: clerk && steward)
+            clerk: clerk && steward, isLimited: isLimited)
         let result = try result(principal, replacing: old, code: "\(agency.code)/\(code)")
         put(principal)
         return result
@@ -244,6 +255,7 @@ extension Catalogue {
         case let (.suspend, acting?): agreement = try old.suspending(reason: nil, acting)
         case let (_, acting?): agreement = try old.revoking(reason: nil, acting)
         }
+        holdStoppedMembers(of: &agreement, replacing: old)
         var result = try result(agreement, replacing: old, code: old.code)
         if verb == .approve { result.notes = notes(onApproved: agreement, replacing: old) }
         put(agreement)

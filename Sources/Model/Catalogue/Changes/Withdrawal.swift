@@ -17,7 +17,7 @@ struct Withdrawal: Equatable, Sendable {
     /// The name of an agency, which the disclosure log's lines need for as long as they are kept.
     var agencyName: String = ""
 
-    /// `Group.left`.
+    /// `Group.left`. Of an agreement, its dataset's code, a space and the code of each member that was stopped.
     var formerMembers: [String] = []
 
     /// The first byte of a withdrawal's key in the store, which no `ObjectKind` has.
@@ -39,7 +39,7 @@ struct Withdrawal: Equatable, Sendable {
     }
 
     // Layout: format u8 (1), number u32, kind u8, revoked, code string16; of an agency also its name string16, and of a
-    // group each former member string16.
+    // group or an agreement each former member string16.
 
     func encoded() -> [UInt8] {
         var out = ByteWriter()
@@ -66,21 +66,29 @@ extension Withdrawal {
             var withdrawal = Withdrawal(
                 number: number, kind: kind, code: try reader.readString16(), isRevoked: isRevoked)
             if kind == .agency { withdrawal.agencyName = try reader.readString16() }
-            while kind == .group, !reader.isAtEnd { withdrawal.formerMembers.append(try reader.readString16()) }
+            while kind == .group || kind == .agreement, !reader.isAtEnd {
+                withdrawal.formerMembers.append(try reader.readString16())
+            }
             return withdrawal
         }
-    }
-
-    /// What the owner has decided goes with the agreement, so its code must not come back with an old file's terms.
-    init(_ agreement: Agreement) {
-        let isOwners = agreement.isOwnersDecision || agreement.pauses.last?.announced.isBySteward == true
-        let isRevoked =
-            agreement.state == .revoked || isOwners || agreement.memberStates.contains { $0.state == .revoked }
-        self.init(number: agreement.number, kind: .agreement, code: agreement.code, isRevoked: isRevoked)
     }
 }
 
 extension Catalogue {
+    /// The `formerMembers` of all deleted agreements, in no order.
+    var deletedStops: [String] { withdrawals.values.filter { $0.kind == .agreement }.flatMap(\.formerMembers) }
+
+    /// What the owner has decided goes with the agreement, so its code must not come back with an old file's terms.
+    func withdrawal(of agreement: Agreement) -> Withdrawal {
+        let isOwners = agreement.isOwnersDecision || agreement.pauses.last?.announced.isBySteward == true
+        let isRevoked =
+            agreement.state == .revoked || isOwners || agreement.memberStates.contains { $0.state == .revoked }
+        let stopped = level.grantsNothingByOmission ? agreement.stoppedMembers : []
+        return Withdrawal(
+            number: agreement.number, kind: .agreement, code: agreement.code, isRevoked: isRevoked,
+            formerMembers: stopped.map { "\(dataset(agreement.dataset)?.code ?? "") \($0)" })
+    }
+
     /// The document of a new object as it takes effect: without force, if an object of its code was deleted.
     ///
     /// - Parameter code: `agency/system` of a principal; nil if the document has none.

@@ -80,6 +80,16 @@ extension Catalogue {
             id: DatasetID(try freshID(keeping: old?.id.rawValue, datasets.count, of: .dataset)), code: code, name: name, owner: owner.id, sharing: sharing, kind: kind,
             keyName: keyName, keyTitle: keyTitle, keySensitivity: keySensitivity, schema: Schema(version: version, fields: sorted),
             nextField: nextField, told: try about(reader).map { .about($0) })
+        if level.grantsNothingByOmission {
+            dataset.keyParts = try dataset.keyParts(describedBy: reader, replacing: old)
+            dataset.protectKeys()
+            guard dataset.sharing == sharing else {
+                throw CatalogueError(
+                    path: "class",
+                    message: "\(sharing.rawValue) shows the keys to every registered system, and they are "
+                        + "\(dataset.keySensitivity.name) (keyFrom)")
+            }
+        }
         dataset.person = try dataset.person(describedBy: reader, replacing: old)
         dataset.keepsChanges = try reader.bool("changes", default: false)
         dataset.indexes = try dataset.indexes(

@@ -9,6 +9,21 @@ extension Dataset {
         set { care.keyParts = newValue }
     }
 
+    /// What the keys are at the least: as sensitive as their parts, and personal if they are the person's number.
+    var leastKeySensitivity: Sensitivity {
+        keyParts.compactMap { schema.field($0)?.sensitivity }.reduce(person == .key ? .personal : .public, max)
+    }
+
+    /// Whether it is about persons, and its class shows its keys without an agreement.
+    var mayPublishPersons: Bool { sharing != .sharedOnRequest && !personalFields.isEmpty }
+
+    /// Makes the keys as sensitive as they are at the least, and ends a class that would then show them.
+    mutating func protectKeys() {
+        guard keySensitivity < leastKeySensitivity else { return }
+        keySensitivity = leastKeySensitivity
+        if let most = sharing.showsUpTo, keySensitivity > most { sharing = .sharedOnRequest }
+    }
+
     /// The parts that a document gives this dataset, which is made of the rest of it. Without the member they are those
     /// of `old`, unless one is deleted. A field is also found by its `renamedFrom`.
     func keyParts(describedBy reader: DocumentReader, replacing old: Dataset?) throws(CatalogueError) -> [FieldID] {
@@ -25,5 +40,18 @@ extension Dataset {
             parts.append(field.id)
         }
         return parts
+    }
+}
+
+extension Catalogue {
+    /// Protects the keys of all datasets, when level 8 begins. Returns what the store must write.
+    package mutating func protectKeys() -> [CatalogueResult] {
+        var results: [CatalogueResult] = []
+        for var dataset in datasets where dataset.keySensitivity < dataset.leastKeySensitivity {
+            dataset.protectKeys()
+            put(dataset)
+            results.append(Self.stored(dataset, isNew: false, code: dataset.code))
+        }
+        return results
     }
 }

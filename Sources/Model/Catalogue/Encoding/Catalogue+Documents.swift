@@ -22,12 +22,14 @@ extension Catalogue {
         // A cluster of the first level does not know these members.
         if principal.steward { members.append(.init("steward", true)) }
         if principal.clerk { members.append(.init("clerk", true)) }
+        if principal.isLimited { members.append(.init("limited", true)) }
         guard !principal.identities.isEmpty else { return .object(members) }
         let identities = principal.identities.map { Document.Member(issuer($0.issuer)?.code ?? "", .string($0.value)) }
         return .object(members + [.init("identities", .object(identities))])
     }
 
-    package func document(of dataset: Dataset) -> Document {
+    /// - Parameter standsAlone: whether it is for a file, from which another cluster can make the dataset.
+    package func document(of dataset: Dataset, standsAlone: Bool) -> Document {
         var members: [Document.Member] = [
             .init("code", .string(dataset.code)), .init("name", .string(dataset.name)),
             .init("owner", .string(code(of: dataset.owner))),
@@ -38,7 +40,7 @@ extension Catalogue {
         let parts = dataset.keyParts.compactMap(dataset.schema.field).map { Document.string($0.name) }
         if !parts.isEmpty { members.append(.init("keyFrom", .array(parts))) }
         // A cluster of the first level does not know the member.
-        if dataset.keySensitivity != .public {
+        if dataset.keySensitivity != .public || (standsAlone && level.correctsRights && dataset.mayPublishPersons) {
             members.append(.init("keySensitivity", .string(dataset.keySensitivity.name)))
         }
         if let person = dataset.personName { members.append(.init("person", .string(person))) }
@@ -49,6 +51,8 @@ extension Catalogue {
         if !dataset.indexes.isEmpty { members.append(.init("indexes", .array(dataset.listedIndexes.map(dataset.document(of:))))) }
         return .object(members)
     }
+
+    package func document(of dataset: Dataset) -> Document { document(of: dataset, standsAlone: false) }
 
     func document(of field: FieldDefinition) -> Document {
         var members: [Document.Member] = [

@@ -55,7 +55,9 @@ extension Catalogue {
         case .group:
             return listed(groups.after(number: number)) { document(of: $0).with(meta: withMeta ? $0.meta : nil) }
         case .dataset:
-            return listed(datasets.after(number: number)) { document(of: $0).with(meta: withMeta ? $0.meta : nil) }
+            return listed(datasets.after(number: number)) {
+                document(of: $0, standsAlone: true).with(meta: withMeta ? $0.meta : nil)
+            }
         case .agreement:
             let found = agreements(of: filter, after: number).lazy.filter { agreement in
                 filter.term.map { $0 == agreement.term(at: time) } ?? true

@@ -15,6 +15,7 @@ protocol CatalogueObject: Equatable, Sendable {
 // An object's bytes in the store. Each begins with a format byte, 1; a dataset whose keys are not public has 2, one with
 // something about it 3, one with tagged members 4, a principal with identities 2, a steward 3, and a clerk 4.
 // A principal with a list among its attributes has 5, and then one of the other formats.
+// A limited one has 6 before all that.
 // Strings have a length of 2 bytes, texts of 4.
 
 extension Agency: CatalogueObject {
@@ -45,6 +46,7 @@ extension Principal: CatalogueObject {
     func encoded() -> [UInt8] {
         var out = ByteWriter()
         let hasLists = attributes.contains { $0.value.kind == .list }
+        if isLimited { out.write(UInt8(6)) }
         if hasLists { out.write(UInt8(5)) }
         // States of the first level have no identities, and are read by builds that know none.
         out.write(UInt8(clerk ? 4 : steward ? 3 : identities.isEmpty ? 1 : 2))
@@ -76,6 +78,8 @@ extension Principal: CatalogueObject {
 
     init(decoding bytes: [UInt8]) throws(DecodingError) {
         self = try bytes.reading { reader throws(DecodingError) in
+            let isLimited = bytes.first == 6
+            if isLimited { _ = try reader.readUInt8() }
             let first = try reader.readUInt8()
             let format = first == 5 ? try reader.readUInt8() : first
             guard (1...4).contains(format) else { throw .invalid(at: 0, "unknown format of an object") }
@@ -109,7 +113,7 @@ extension Principal: CatalogueObject {
             }
             return Principal(
                 id: id, code: code, agency: agency, role: role, name: name, attributes: attributes, active: active, identities: identities,
-                steward: format >= 3, clerk: format == 4)
+                steward: format >= 3, clerk: format == 4, isLimited: isLimited)
         }
     }
 }

@@ -25,6 +25,7 @@ extension Catalogue {
         } else {
             offer.noteLetter(since: nil)
         }
+        holdStoppedMembers(of: &offer, replacing: nil)
         var result = try result(offer, replacing: nil, code: code)
         result.notes = notes(onNew: offer, at: actor.time)
         put(offer)
@@ -74,6 +75,14 @@ extension Catalogue {
         guard new != old else { return old }
         if actor.isSteward {
             new.isOwnersDecision = true
+        } else if verb == .approve, level.grantsNothingByOmission {
+            let letter = try reader.optionalText("reference")
+            for code in codes where new[member: code] != old[member: code] {
+                let used = old[member: code].letters
+                let isNew = old.isNew(reference: letter) && letter?.isLetter(besides: used) == true
+                guard isNew || !old[member: code].needsLetter else { throw .needsReference }
+                if isNew, let letter { new[member: code].letters = (used + [letter]).suffix(Limits.pastReferences) }
+            }
         } else if verb == .approve {
             let overrides = codes.contains { old[member: $0].needsLetter }
             try new.take(reference: try reader.optionalText("reference"), mustBeNew: overrides)
@@ -81,9 +90,36 @@ extension Catalogue {
         return new
     }
 
-    /// Names the members that get a new agreement although another one on the dataset is stopped for them.
+    /// Those of the members that are suspended or revoked under any agreement on the dataset, also a deleted one. A
+    /// system and its agency count for each other.
+    ///
+    /// - Parameter deleted: `deletedStops`.
+    func stopped(among members: [Group.Member], on id: DatasetID, deleted: [String]) -> [String] {
+        let prefix = (dataset(id)?.code ?? "") + " "
+        let former = deleted.filter { $0.hasPrefix(prefix) }.map { String($0.dropFirst(prefix.count)) }
+        let codes = Set(agreements(about: id).flatMap(\.stoppedMembers) + former)
+        let agencies = Set(codes.map(Group.agency))
+        return members.map(\.code).filter {
+            codes.contains($0) || agencies.contains($0) || codes.contains(Group.agency(in: $0))
+        }
+    }
+
+    /// The members of its group that are stopped on the agreement's dataset.
+    func stoppedMembers(reachedBy agreement: Agreement) -> [String] {
+        group(of: agreement).map { stopped(among: $0.members, on: agreement.dataset, deleted: deletedStops) } ?? []
+    }
+
+    /// Makes those members wait, if the agreement is new or was a draft until now.
+    func holdStoppedMembers(of agreement: inout Agreement, replacing old: Agreement?) {
+        guard level.grantsNothingByOmission, agreement.begins(replacing: old) else { return }
+        for code in stoppedMembers(reachedBy: agreement) { agreement[member: code].holds.insert(.waiting) }
+    }
+
+    /// Names the members that wait under a new agreement. Below level 8 it names those that get it, although another
+    /// one on the dataset is stopped for them.
     func notes(onNew agreement: Agreement, at time: LogTime) -> [CatalogueNote] {
         guard let group = group(of: agreement), agreement.state == .approved else { return [] }
+        if level.grantsNothingByOmission { return notes(onApproved: agreement, replacing: agreement) }
         let agencies = Set(group.members.map { Group.agency(in: $0.code) })
         return agreements(about: agreement.dataset).filter { !$0.isOver(at: time) }.compactMap { other in
             let held = other.stoppedMembers.filter { agencies.contains(Group.agency(in: $0)) }.abridged()
@@ -101,12 +137,14 @@ extension Catalogue {
         return kept.isEmpty ? [] : [CatalogueNote(kept: "members", reason: reason, isRemark: true)]
     }
 
-    /// Accepts the members that wait, if an administrator has given the agreement a new letter.
+    /// Accepts the members that wait, if an administrator has given the agreement a new letter. One that is stopped
+    /// under another agreement needs a letter of its own.
     func acceptMembers(of agreement: inout Agreement, since old: Agreement, _ actor: CommandActor)
         throws(CatalogueError)
     {
         guard old.isNew(reference: agreement.reference) else { return }
-        for code in waitingMembers(of: agreement) {
+        let stopped = Set(level.grantsNothingByOmission ? stoppedMembers(reachedBy: agreement) : [])
+        for code in waitingMembers(of: agreement) where !stopped.contains(code) {
             try agreement[member: code].approve(actor.stamp(.approve), at: actor.index)
         }
     }
@@ -128,7 +166,10 @@ extension Catalogue {
         }
         let waiting = waitingMembers(of: agreement).abridged(separator: ",")
         guard !waiting.isEmpty else { return [] }
-        let reason = "later members wait for the owner; kho agreement approve \(agreement.code) --members \(waiting)"
+        let reason =
+            level.grantsNothingByOmission
+            ? "new or stopped members wait for the owner; kho agreement approve \(agreement.code) --members \(waiting)"
+            : "later members wait for the owner; kho agreement approve \(agreement.code) --members \(waiting)"
         return [CatalogueNote(kept: "members", reason: reason, isRemark: true)]
     }
 }

@@ -46,8 +46,8 @@ extension Catalogue {
         return try join(codes, skipping: [], old, replacing: old, at: index, time: time)
     }
 
-    /// Stores the group with these members added. They wait under the agreements that an owner has decided, and under
-    /// those that are over, of which they are to learn nothing.
+    /// Stores the group with these members added. They wait under the agreements that an owner has decided, under
+    /// those that are over, of which they are to learn nothing, and on datasets for which they are stopped.
     private mutating func join(
         _ codes: [String], skipping skipped: Set<String>, _ group: Group, replacing old: Group?, at index: LogIndex,
         time: LogTime
@@ -63,11 +63,17 @@ extension Catalogue {
         new.left = group.left.filter { new.member($0) == nil }
         try Self.expectValid(new)
         var result = try result(new, replacing: old, code: new.code)
-        var decided = joining.isEmpty ? [] : agreements(with: .group(new.id))
-        decided.removeAll { !$0.isOwnersDecision && !$0.isOver(at: time) }
-        for place in decided.indices {
-            for member in joining { decided[place][member: member.code].holds.insert(.waiting) }
-            result.alsoStored.append((Self.key(.agreement, decided[place].number), decided[place].encoded()))
+        var decided: [Agreement] = []
+        let deleted = joining.isEmpty ? [] : deletedStops
+        for var agreement in joining.isEmpty ? [] : agreements(with: .group(new.id)) {
+            var waiting = agreement.isOwnersDecision || agreement.isOver(at: time) ? joining.map(\.code) : []
+            if waiting.isEmpty, level.grantsNothingByOmission {
+                waiting = stopped(among: joining, on: agreement.dataset, deleted: deleted)
+            }
+            guard !waiting.isEmpty else { continue }
+            for code in waiting { agreement[member: code].holds.insert(.waiting) }
+            result.alsoStored.append((Self.key(.agreement, agreement.number), agreement.encoded()))
+            decided.append(agreement)
         }
         put(new)
         for agreement in decided { put(agreement) }
@@ -116,17 +122,18 @@ extension Catalogue {
 }
 
 extension DocumentReader {
-    /// The member `members`. In YAML the code 219 is a number.
-    func memberCodes(atMost countMax: Int) throws(CatalogueError) -> [String]? {
-        guard let listed = try array("members") else { return nil }
+    /// A list of a group's members. In YAML the code 219 is a number.
+    func memberCodes(_ name: String = "members", atMost countMax: Int) throws(CatalogueError) -> [String]? {
+        guard let listed = try array(name) else { return nil }
         guard listed.count <= countMax else {
-            throw CatalogueError(path: "members", message: "expected at most \(countMax) members")
+            throw CatalogueError(path: child(name), message: "expected at most \(countMax) members")
         }
         return try listed.indices.map { place throws(CatalogueError) in
             guard let code = listed[place].string ?? listed[place].int.map({ String($0) }), !code.isEmpty,
                 code.utf8.count <= 2 * Limits.nameBytes + 1, Self.isCode(code.replacing("/", with: ""))
             else {
-                throw CatalogueError(path: "members[\(place)]", message: "expected an agency's code, or agency/system")
+                throw CatalogueError(
+                    path: "\(child(name))[\(place)]", message: "expected an agency's code, or agency/system")
             }
             return code
         }

@@ -8,7 +8,7 @@ package struct MemberState: Equatable, Sendable {
     struct Holds: OptionSet, Sendable {
         let rawValue: UInt8
 
-        /// It joined after the owner's decision, and was not accepted yet.
+        /// It joined after the owner's decision, or is stopped under another agreement, and was not accepted yet.
         static let waiting: Holds = Holds(rawValue: 1)
         static let suspendedByOwner: Holds = Holds(rawValue: 2)
         static let suspendedByAdministrator: Holds = Holds(rawValue: 4)
@@ -23,6 +23,11 @@ package struct MemberState: Equatable, Sendable {
     package internal(set) var stamp: Stamp?
     /// The entry that last gave it the rights. A copy of the change feed from before begins anew.
     var grantedAt: LogIndex = LogIndex(0)
+    /// The owner's last `Limits.pastReferences` letters about this member, the oldest first.
+    package internal(set) var letters: [String] = []
+
+    /// Beside the holds in the store: letters follow.
+    private static let lettersBit: UInt8 = 16
 
     /// The state that an agreement of its own would have. A member that waits has `proposed`.
     package var state: AgreementState {
@@ -33,10 +38,11 @@ package struct MemberState: Equatable, Sendable {
     /// Whether an administrator needs the owner's letter to give the member its rights.
     package var needsLetter: Bool { !holds.isDisjoint(with: [.waiting, .suspendedByOwner]) }
 
-    /// `{code, state, last?}`, where `last` is the stamp.
+    /// `{code, state, last?, reference?}`, where `last` is the stamp and `reference` the last letter.
     package var document: Document {
         let members: [Document.Member] = [.init("code", .string(code)), .init("state", .string(state.rawValue))]
-        return .object(members + (stamp.map { [.init("last", $0.document)] } ?? []))
+        let letter: [Document.Member] = letters.suffix(1).map { .init("reference", .string($0)) }
+        return .object(members + (stamp.map { [.init("last", $0.document)] } ?? []) + letter)
     }
 
     /// Adds what holds the other one.
@@ -47,23 +53,31 @@ package struct MemberState: Equatable, Sendable {
         holds.formUnion(other.holds)
     }
 
-    // Layout: code string16, holds u8, granted at u64, has a stamp bool, stamp.
+    // Layout: code string16, holds u8, granted at u64, has a stamp bool, stamp · with `lettersBit`: count u8, each
+    // letter string16.
     func encode(into out: inout ByteWriter) {
         out.write16(code)
-        out.write(holds.rawValue)
+        out.write(holds.rawValue | (letters.isEmpty ? 0 : Self.lettersBit))
         out.write(grantedAt.rawValue)
         out.write(stamp != nil)
         stamp?.encode(into: &out)
+        if !letters.isEmpty { out.write(UInt8(letters.count)) }
+        for letter in letters { out.write16(letter) }
     }
 }
 
 extension MemberState {
     init(from reader: inout ByteReader) throws(DecodingError) {
         code = try reader.readString16()
-        holds = Holds(rawValue: try reader.readUInt8())
+        let bits = try reader.readUInt8()
+        holds = Holds(rawValue: bits & ~Self.lettersBit)
         guard holds.rawValue < 16 else { throw .invalid(at: reader.position - 1, "unknown name") }
         grantedAt = LogIndex(try reader.readUInt64())
         stamp = try reader.readBool() ? try Stamp(from: &reader) : nil
+        guard bits & Self.lettersBit != 0 else { return }
+        let count = try reader.readUInt8()
+        guard count > 0 else { throw .invalid(at: reader.position - 1, "unknown name") }
+        for _ in 0..<count { letters.append(try reader.readString16()) }
     }
 }
 

@@ -21,7 +21,10 @@ extension Catalogue {
         new.pauses = old.pauses.narrowed(to: end.pauses)
         new.takeState(of: end)
         if old.consumer.isGroup {
-            for state in end.memberStates { new[member: state.code].restrict(to: state) }
+            for state in end.memberStates {
+                new[member: state.code].restrict(to: state)
+                if level.grantsNothingByOmission, state.needsLetter { new[member: state.code].letters = state.letters }
+            }
         }
         if !end.wasWhole, !end.actions.contains(.add) { new.wasWhole = false }
         if common == nil, new.state != .revoked {

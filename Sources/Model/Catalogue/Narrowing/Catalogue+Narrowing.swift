@@ -31,6 +31,7 @@ extension Catalogue {
                 new.sharing = .sharedOnRequest
                 new.listed = false
             }
+            if level.grantsNothingByOmission { new.protectKeys() }
             if new != dataset { put(new) }
         }
         narrowGroups(to: later, last: last)
@@ -61,6 +62,9 @@ extension Catalogue {
         new.active = old.active && end.active
         new.steward = old.steward && end.steward
         new.clerk = old.clerk && end.clerk
+        // A level that cannot limit it locks it out.
+        if end.isLimited, level.grantsNothingByOmission { new.isLimited = true }
+        if end.isLimited, !new.isLimited { new.active = false }
         // A condition on a missing attribute holds for no record, so a new attribute is a grant.
         new.attributes = old.attributes.compactMap { own in end.attributes.first { $0.name == own.name } }
         if !level.knowsGroups { new.attributes.removeAll { $0.value.kind == .list } }
@@ -129,12 +133,13 @@ extension Catalogue {
         var taken = later.withdrawals.values.filter { ($0.kind != .agency && $0.kind != .group) || level >= .seven }
             .sorted { $0.number < $1.number }
         for agreement in later.agreements {
-            // No file has the states of members, and below level 7 no group remembers who has left it.
+            // A file need not have the states of members, and below level 7 no group remembers who has left it.
             let held = agreement.memberStates.filter { $0.state != .approved }
             let forgetsMembers = !level.knowsGroups && later.group(of: agreement)?.left.isEmpty == false
             guard ![.approved, .proposed].contains(agreement.state) || !held.isEmpty || forgetsMembers else { continue }
             let isRevoked = agreement.state == .revoked || held.contains { $0.state == .revoked || $0.needsLetter }
-            taken.append(Withdrawal(number: 0, kind: .agreement, code: agreement.code, isRevoked: isRevoked))
+            taken.append(later.withdrawal(of: agreement))
+            taken[taken.count - 1].isRevoked = isRevoked
         }
         for principal in later.principals where !principal.active {
             taken.append(Withdrawal(number: 0, kind: .principal, code: later.path(of: principal.id)))
@@ -144,6 +149,7 @@ extension Catalogue {
             guard withdrawals[withdrawal.name] == nil, document(of: withdrawal.kind, code: withdrawal.code) == nil
             else { continue }
             withdrawal.number = takeNumber()
+            if withdrawal.kind == .agreement, !level.grantsNothingByOmission { withdrawal.formerMembers = [] }
             withdrawals[withdrawal.name] = withdrawal
         }
     }

@@ -36,6 +36,7 @@ struct WithdrawalMerge {
         for flag in [\Principal.active, \.steward, \.clerk] where past.had({ $0[keyPath: flag] }) {
             new[keyPath: flag] = end[keyPath: flag]
         }
+        if end.isLimited, past.had({ !$0.isLimited }) { new.isLimited = true }
         new.attributes = old.attributes.compactMap { mine in
             past.had { $0.attributes.contains(mine) } ? end.attributes.first { $0.name == mine.name } : mine
         }
@@ -145,6 +146,7 @@ struct WithdrawalMerge {
         }
         for state in end.memberStates where past.had({ $0[member: state.code].holds != state.holds }) {
             new[member: state.code].restrict(to: state)
+            new[member: state.code].letters = state.letters
         }
         if !end.wasWhole, !end.actions.contains(.add), past.had(\.wasWhole) {
             new.wasWhole = false

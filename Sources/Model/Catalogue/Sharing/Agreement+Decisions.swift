@@ -13,6 +13,11 @@ extension Agreement {
     /// Whether it is or was approved. False for one that went out of force before there were stamps.
     package var wasApproved: Bool { state == .approved || decided?.act == .approve || answered?.act == .approve }
 
+    /// Whether it has just become more than a proposal.
+    func begins(replacing old: Agreement?) -> Bool {
+        (old?.state ?? .proposed) == .proposed && state != .proposed && state != .revoked
+    }
+
     /// The proposal as withdrawn by the consumer, or refused by the owner.
     func answering(_ act: Stamp.Act, reason: String?, _ actor: CommandActor) throws(CatalogueError) -> Agreement {
         if state == .revoked, decided?.act == act { return self }

@@ -10,6 +10,7 @@ extension Catalogue {
         agreement.noteLetter(since: old)
         if let acting { agreement.stamp(replacing: old, acting) }
         if let acting, let old { try acceptMembers(of: &agreement, since: old, acting) }
+        holdStoppedMembers(of: &agreement, replacing: old)
         if let old, level.extendsTerms { agreement.noteTerm(replacing: old, byAdministrator: true) }
         var result = try result(agreement, replacing: old, code: agreement.code)
         if document["fields"] == "*", agreement.state != .revoked, let dataset = dataset(agreement.dataset) {

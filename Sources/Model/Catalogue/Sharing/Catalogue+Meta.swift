@@ -1,6 +1,6 @@
 import Core
 
-// What verbs have left on an object. It is shown beside the object's document, and no document can set it.
+// What verbs have left on an object. It is shown beside the object's document. `Withdrawn` carries a part of it.
 
 extension Dataset {
     /// The dataset's `{reviewed?, confirmed?, pause?}`; nil where it has none of them.

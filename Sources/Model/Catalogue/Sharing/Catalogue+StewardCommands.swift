@@ -9,7 +9,7 @@ extension Catalogue {
         _ command: StewardCommand, by id: PrincipalID, at index: LogIndex, time: LogTime
     ) throws(StewardCommandError) -> StewardCommandResult {
         guard let principal = principal(id), principal.active else { throw .unauthenticated }
-        guard principal.role == .administrator || (principal.role == .consumer && principal.steward) else {
+        guard principal.role == .administrator || principal.actsAsSteward else {
             throw .denied
         }
         let actor = CommandActor(
@@ -67,7 +67,7 @@ extension Catalogue {
                 return []
             }
             let members = try reader.memberCodes(atMost: Limits.decidedMembers)
-            let new: Agreement
+            var new: Agreement
             switch command.verb {
             case _ where members != nil:
                 new = try deciding(command.verb, onMembers: members ?? [], of: old, reader, actor)
@@ -78,6 +78,7 @@ extension Catalogue {
             case .revoke: new = try old.revoking(reason: try reader.reason(), actor)
             default: new = try paused(old, reader, actor)
             }
+            holdStoppedMembers(of: &new, replacing: old)
             var result = try result(new, replacing: old, code: old.code)
             result.notes = new.pauses.notes(replacing: old.pauses, at: actor.time)
             if command.verb == .approve { result.notes += notes(onApproved: new, replacing: old, members: members) }

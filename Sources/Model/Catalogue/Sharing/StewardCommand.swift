@@ -22,6 +22,12 @@ package struct StewardCommand: Equatable, Sendable {
     /// throttle.
     package var takesAway: Bool { verb == .refuse || verb == .suspend || verb == .revoke }
 
+    /// Whether it is an approval that names narrower terms.
+    package var narrows: Bool {
+        let terms: [StewardVerb.Member] = [.fields, .actions, .condition, .until, .recordsADay]
+        return verb == .approve && terms.contains { document[$0.rawValue] ?? .null != .null }
+    }
+
     /// The members of an agreement's group that it is about; nil if it is about the whole object.
     package var members: [String]? { document["members"]?.array?.compactMap { $0.string ?? $0.int.map { String($0) } } }
 

@@ -56,6 +56,9 @@ extension AdminService {
         let kind = try kind(request.kind)
         let code = request.code
         let catalogue = try await newestCatalogue(for: caller)
+        if kind == .dataset, !request.meta, let dataset = catalogue.dataset(code: code) {
+            return catalogue.document(of: dataset, standsAlone: true)
+        }
         let found = request.meta ? catalogue.documentWithMeta(of: kind, code: code) : catalogue.document(of: kind, code: code)
         if let found { return found }
         let codes =

@@ -291,6 +291,11 @@ final class Applier {
             let results = changed.noteWholeAgreements()
             try adopt(changed, results, at: entry, &transaction)
         }
+        if level.grantsNothingByOmission, !old.grantsNothingByOmission {
+            var changed = catalogue
+            let results = changed.protectKeys()
+            try adopt(changed, results, at: entry, &transaction)
+        }
         if level.foldsAllPunctuation, !old.foldsAllPunctuation {
             var changed = catalogue
             let results = changed.addTwins(at: entry.index)

@@ -51,6 +51,7 @@ private enum Additions {
         case .principal:
             return compare({ $0.principal(path: code) }) {
                 !$0.active && $1.active || !$0.steward && $1.steward || !$0.clerk && $1.clerk
+                    || $0.isLimited && !$1.isLimited
             }
         case .group:
             return compare({ $0.group(code: code) }) { old, new in new.members.contains { old.member($0.code) == nil } }

@@ -86,7 +86,8 @@ extension CommandError {
         self.init(error, target: target)
         let (member, detail) = (error.path.prefix { $0 != "[" }, Message.relayed(error.detail))
         let option = member == "recordsADay" ? "--records-a-day" : "--" + member
-        message = member == "code" || member == "also" ? detail : "\(option): \(detail)"
+        message = ["code", "also", "lift"].contains(member) ? detail : "\(option): \(detail)"
+        if member == "lift" { remedy = "the same command with --lift, if you mean to give the access back" }
         if member == "seen" { remedy = "the same command with --dry-run in place of --seen" }
         if member == "where" { remedy = "write a text in single quotes, as in \("--where \"commune = 'tan-yen'\"")" }
     }
@@ -126,6 +127,8 @@ struct PauseOptions: ParsableArguments {
     var urgent = false
     @Flag(help: "End the pause that is announced or in force.")
     var cancel = false
+    @Flag(help: "Give back the days of an earlier pause that this one does not cover.")
+    var lift: Bool = false
     @OptionGroup var letter: ReferenceOption
 
     func validate() throws {
@@ -140,6 +143,6 @@ struct PauseOptions: ParsableArguments {
     func request(_ verb: StewardVerb) throws(CommandError) -> VerbRequest {
         try VerbRequest(verb).with(.from, moment: from).with(.until, moment: until).with(.reason, text: why.reason)
             .with(.urgent, urgent ? .bool(true) : nil).with(.cancel, cancel ? .bool(true) : nil)
-            .with(.reference, text: letter.reference)
+            .with(.reference, text: letter.reference).with(.lift, lift ? .bool(true) : nil)
     }
 }

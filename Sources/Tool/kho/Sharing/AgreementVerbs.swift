@@ -23,7 +23,8 @@ extension AgreementCommand {
             abstract: "Put an agreement into force.",
             discussion: """
                 The options can only narrow the agreement, and no command widens it again: try them with --dry-run \
-                first. What the agreement then grants is printed. Every reading action also gives the records' keys.
+                first. What the agreement then grants is printed. Every reading action also gives the records' keys. \
+                A suspended agreement is narrowed only with --lift.
                 """)
         @Option(help: ArgumentHelp("Grant only these of its fields, comma-separated.", valueName: "fields"))
         var fields: String?
@@ -42,6 +43,8 @@ extension AgreementCommand {
         @Option(
             help: ArgumentHelp("Digest from --dry-run; refuse if the agreement has changed.", valueName: "digest"))
         var seen: String?
+        @Flag(help: "Lift a suspension, although other options narrow the agreement.")
+        var lift: Bool = false
         @OptionGroup var letter: ReferenceOption
         @OptionGroup var state: State
 
@@ -50,6 +53,7 @@ extension AgreementCommand {
             return try VerbRequest(.approve).with(.fields, fields.map(list)).with(.condition, text: condition)
                 .with(.until, moment: until).with(.recordsADay, recordsADay.map { .int($0) })
                 .with(.reference, text: letter.reference).with(.actions, actions.map(list)).with(.seen, text: seen)
+                .with(.lift, lift ? .bool(true) : nil)
         }
 
         func run() async throws {
@@ -61,9 +65,15 @@ extension AgreementCommand {
                     remedy: "give each option once; join fields with commas, and conditions with AND")
             }
             let notes = ApprovalNotes(of: state.agreement.code, state.agreement.cluster.access)
-            let before = actions == nil ? nil : await notes.agreement()
-            await notes.tell(
-                try await state.set(.approve, request()), asked: before?.actions ?? [], members: state.chosen)
+            let request = try request()
+            let narrows = StewardCommand(verb: .approve, document: .object(request.members)).narrows
+            let before = narrows ? await notes.agreement() : nil
+            if before?.state == .suspended, !lift, state.chosen == nil {
+                let refusal = WireError(.refused, path: "lift", detail: CatalogueError.liftsSuspension.message)
+                throw CommandError(refusal: refusal, of: "agreement \(state.agreement.code)") ?? CommandError(refusal)
+            }
+            let asked = actions == nil ? [] : before?.actions ?? []
+            await notes.tell(try await state.set(.approve, request), asked: asked, members: state.chosen)
         }
     }
 
@@ -117,7 +127,7 @@ extension AgreementCommand {
     struct Pause: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Announce days on which an agreement grants nothing.",
-            discussion: "The pause begins and ends by itself. Another one replaces it.")
+            discussion: "The pause begins and ends by itself. Another one that covers it replaces it.")
         @OptionGroup var pause: PauseOptions
         @OptionGroup var agreement: Subject
 

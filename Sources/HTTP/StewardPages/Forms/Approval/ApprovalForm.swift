@@ -11,7 +11,7 @@ struct ApprovalForm: Form {
     let records: OwnRecords
     /// All agreements on its dataset.
     let neighbours: [SeenAgreement]
-    /// Whether it lifts a steward's suspension. For the node any approval does, so no other form sends one then.
+    /// Whether it lifts a steward's suspension. No other form sends an approval then.
     let resumes: Bool
     let verb: StewardVerb = .approve
     let isGuarded: Bool = true
@@ -117,6 +117,7 @@ struct ApprovalForm: Form {
             answers.set(.recordsADay, .int(limit))
         }
         let missing: String? = answers.request == unnarrowed ? nil : say("Enter the reason why you give less")
+        if resumes, missing != nil { answers.set(.lift, true) }
         answers.takeText(.reason, missing: missing)
     }
 
