@@ -17,14 +17,49 @@ package struct WholeCatalogue: Equatable, Sendable {
         }
     }
 
+    /// The codes of the agreements for systems that have all rights anyway. No cluster would take them as new ones.
+    package var idleAgreements: [String] {
+        let datasets = objects.filter { $0.kind == .dataset }.map { ($0.code, $0.document.text("owner")) }
+        let owners = Dictionary(datasets) { first, _ in first }
+        let limited = Set(objects.filter { $0.document["limited"] == true }.map(\.code))
+        return objects.filter { object in
+            guard object.kind == .agreement, object.document["state"] != "revoked" else { return false }
+            let agreement = SeenAgreement(object.document)
+            return agreement.group == nil && agreement.consumerAgency == owners[agreement.dataset]
+                && !limited.contains(object.document.text("consumer"))
+        }.map(\.code)
+    }
+
     /// The objects of a kind as the documents of a file.
     package func documents(of kind: ObjectKind) -> [Document] {
-        let documents = objects.filter { $0.kind == kind }.map { object in
-            ObjectFile.written(.object((object.document.members ?? []).filter { $0.name != "meta" }), kind: kind)
+        let idle = Set(kind == .agreement ? idleAgreements : [])
+        let documents = objects.filter { $0.kind == kind && !idle.contains($0.code) }.map { object in
+            let withdrawn = object.withdrawn.map { [Document.Member(Withdrawn.key, $0)] } ?? []
+            return ObjectFile.written(.object((object.document.removing("meta").members ?? []) + withdrawn), kind: kind)
         }
         guard kind == .dataset else { return documents }
         let agreements = Dictionary(grouping: self.documents(of: .agreement)) { $0["dataset"]?.string }
         return documents.map { DeletedField.declared(in: $0, for: agreements[$0["code"]?.string] ?? []) }
+    }
+}
+
+extension ObjectChange {
+    /// What the `meta` of a cluster's object says is withdrawn, as a file has it.
+    fileprivate var withdrawn: Document? { document["meta"].flatMap(Withdrawn.document(ofMeta:)) }
+}
+
+extension [ObjectChange] {
+    /// Leaves out `withdrawn` where a cluster below level 8, which cannot read it, has the same. Such a cluster can
+    /// then be compared with its export.
+    package mutating func dropWithdrawn(heldBy administration: Administration) async throws(CommandError) {
+        guard contains(where: { $0.document[Withdrawn.key] != nil }),
+            try await administration.call(.nodeStatus).identity.level ?? 0 < Level.eight.rawValue
+        else { return }
+        let objects = try await WholeCatalogue(administration, withMeta: true).objects
+        let held = Dictionary(objects.map { ($0.objectName, $0.withdrawn ?? .null) }) { first, _ in first }
+        for index in indices where self[index].document[Withdrawn.key] == held[self[index].objectName] {
+            self[index].document = self[index].document.removing(Withdrawn.key)
+        }
     }
 }
 
@@ -41,7 +76,7 @@ extension WholeCatalogue {
 
     /// Reads one version of the catalogue.
     ///
-    /// - Parameter withMeta: whether `objects` have the member `meta`. No file gets it.
+    /// - Parameter withMeta: whether `objects` have the member `meta`. A file gets of it what is withdrawn.
     package init(_ administration: Administration, withMeta: Bool = false) async throws(CommandError) {
         var last: [ObjectChange]?
         for _ in 0..<Self.readingsMax {

@@ -22,7 +22,8 @@ struct CatalogueCommand: ParsableCommand {
             abstract: "Write the whole catalogue as files that kho apply reads.",
             discussion: """
                 Writes one file for each kind of object that the catalogue has, such as agencies.yaml and \
-                agreements.yaml. Other files in the directory stay as they are.
+                agreements.yaml. They include pauses, and the members that a group or an agreement keeps out. Other \
+                files in the directory stay as they are.
 
                 --force deletes only files that an export wrote and nobody has edited. Any other file that it replaces \
                 is kept as FILE.old.
@@ -40,39 +41,18 @@ struct CatalogueCommand: ParsableCommand {
             guard !to.isEmpty else { throw ValidationError("--to needs the name of a directory") }
         }
 
-        /// The commands that keep members from an agreement as they are kept now. No file has their states.
-        private static func stops(in agreement: SeenAgreement) -> [Message] {
-            guard agreement.state != .revoked else { return [] }
-            let held = agreement.members.filter { $0.state != .approved }
-            return ["suspend", "revoke"].compactMap { verb in
-                let codes = held.filter { ($0.state == .revoked) == (verb == "revoke") }.map(\.code).joined(
-                    separator: ",")
-                return codes.isEmpty ? nil : "kho agreement \(words: verb) \(agreement.code) --members \(codes)"
-            }
-        }
-
         func run() async throws {
             let folder = CatalogueFolder(path: to)
             try folder.check(replacing: force, settings: try cluster.settings())
             let catalogue = try await WholeCatalogue(try cluster.administration(), withMeta: true)
-            let pauses = [ObjectKind.dataset, .agreement].flatMap { kind in
-                let objects = catalogue.objects.filter { $0.kind == kind }.map(\.document)
-                return StewardReports.pauses(among: objects, of: kind, now: WallClock.now())
-            }
             let rows = try folder.write(catalogue, replacing: force)
             output.print(
                 Report(
                     schema: "kho.catalogue.export/1", body: ["files": .array(rows)], rows: "files",
                     columns: [.init("FILE", "file"), .init("KIND", "kind"), .init("OBJECTS", "objects", .count)]))
-            let stops = catalogue.objects.flatMap { Self.stops(in: SeenAgreement($0.document)) }
-            if !stops.isEmpty {
-                StandardStreams.warn(
-                    "the files give all members of a group their rights: in a cluster that you fill from them, run")
-                stops.forEach(StandardStreams.note)
+            for code in catalogue.idleAgreements {
+                StandardStreams.note("agreement \(code) is left out: its consumer has all rights as the owner")
             }
-            guard !pauses.isEmpty else { return }
-            StandardStreams.warn("the files have no pauses: announce these again in a cluster that you fill from them")
-            pauses.forEach(StandardStreams.note)
         }
     }
 }
@@ -166,7 +146,7 @@ struct CatalogueFolder {
         }
         for file in outdated {
             guard Self.isExported(file) else {
-                StandardStreams.warn("\(file) stays, although the catalogue has no objects of its kind")
+                StandardStreams.doubt("\(file) stays, although the catalogue has no objects of its kind")
                 continue
             }
             guard unlink(file) == 0 else { throw .file(FileError(operation: "remove", path: file, code: errno)) }

@@ -1,11 +1,13 @@
 import AdminWire
 import ArgumentParser
+import Catalogue
 import ClusterAdmin
 import Configuration
 import Console
 import Core
 import KhoClient
 import Localization
+import Records
 
 extension ClusterCommand {
     /// `kho cluster upgrade`
@@ -55,12 +57,18 @@ extension ClusterCommand {
                 let indexes: [IndexStatistics] = try await administration.call(.indexList, IndexListRequest())
                 if let note = Self.note(onTwinsOf: indexes) { StandardStreams.note(note) }
             }
+            if level < Level.eight.rawValue, next >= Level.eight.rawValue {
+                let datasets = try await administration.list(ListRequest(kind: ObjectKind.dataset.name))
+                datasets.compactMap(Self.note(onKeysOf:)).forEach(StandardStreams.note)
+            }
             // A migration must not give checksums to a state that is wrong already.
             let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
             let compared: VerifyReport = try await administration.compare(status, until: end)
             try compared.check()
-            if compared.comparison.commonIndex == nil {
-                StandardStreams.warn("the nodes reached no common log index, so their states were not compared")
+            guard compared.comparison.commonIndex != nil else {
+                throw CommandError.checkFailed(
+                    "the nodes reached no common log index, so their states were not compared",
+                    details: compared.comparison.positions, remedy: "a longer --timeout, or a time with fewer writes")
             }
             if !yes { try Self.confirm(status.clusterName, from: level, to: next) }
             let request = UpgradeRequest(level: next, without: without.isEmpty ? nil : without)
@@ -76,6 +84,19 @@ extension ClusterCommand {
             let size: Int = Int(sizes.reduce(0, +) >> 20) + 1
             return
                 "level 4 rebuilds each index with fold() in the background, which needs about \(size) MiB on every node"
+        }
+
+        /// Says what level 8 does to a dataset whose key is less sensitive than its parts; nil for any other.
+        static func note(onKeysOf dataset: Document) -> Message? {
+            let parts = dataset.list("fields").filter { dataset.texts("keyFrom").contains($0.text("name")) }
+            guard let least = parts.compactMap({ Sensitivity(name: $0.text("sensitivity")) }).max(),
+                least > Sensitivity(name: dataset.text("keySensitivity")) ?? .public
+            else { return nil }
+            let code = dataset.text("code")
+            guard let most = DatasetClass(rawValue: dataset.text("class"))?.showsUpTo, least > most else {
+                return "level 8 makes the key of dataset \(code) \(least.name), as a part of it is"
+            }
+            return "level 8 makes dataset \(code) sharedOnRequest, since a part of its key is \(least.name)"
         }
 
         private static func confirm(_ cluster: String, from level: Int64, to next: Int64) throws(CommandError) {
