@@ -27,6 +27,7 @@ code: open
 name: Open data
 owner: province
 class: open
+keySensitivity: public
 changes: true
 fields:
   - {name: text, kind: string, sensitivity: public}

@@ -38,7 +38,8 @@ extension ProcessTests {
         try user.expect(user.run("start", user.path, "--port", "\(user.port)", "--host", "LocalHost", "--background"))
         let file: String = user.home.path + "/d.yaml"
         let fields: String = "[{name: ten, kind: string, sensitivity: personal}]"
-        try Files.write("{kind: data, code: d, name: =1+2, owner: my-agency, class: open, fields: \(fields)}", to: file)
+        let head: String = "kind: data, code: d, name: =1+2, owner: my-agency, class: open, keySensitivity: public"
+        try Files.write("{\(head), fields: \(fields)}", to: file)
         #expect(try user.run("diff", "-f", file).errors.contains("has no public field"))
         #expect(try user.run("apply", "-f", file, "--dry-run").errors.contains("has no public field"))
         #expect(try user.run("apply", "-f", file).errors.contains("has no public field"))

@@ -22,7 +22,7 @@ extension ProcessTests {
             "dataset",
             [
                 "code": .string(code), "owner": .string(DemoCatalogue.home.agency), "class": "sharedOnRequest",
-                "fields": .array(fields),
+                "keySensitivity": "personal", "fields": .array(fields),
             ])
         return code
     }

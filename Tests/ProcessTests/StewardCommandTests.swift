@@ -166,6 +166,9 @@ extension ProcessTests {
         #expect(try object(kho("agreement", "suspend", code, "-o", "json", as: "owner"))["effect"] == "unchanged")
         try kho("get", "ho", "1", as: "tax", status: 1, says: "KHO-2004: your agreement for dataset ho is suspended")
         #expect(try kho("agreement", "list", as: "tax").output.contains("Chờ hồ sơ"))
+        try kho("agreement", "approve", code, "--records-a-day=900", as: "owner", status: 65, says: "with --lift")
+        try kho("agreement", "approve", code, "--records-a-day=900", "--lift", as: "owner")
+        try kho("agreement", "suspend", code, as: "owner")
         try kho("agreement", "approve", code, as: "owner", says: "lifts a suspension")
         #expect(try !kho("agreement", "approve", code, as: "owner").errors.contains("suspension"))
         try kho("agreement", "suspend", code, as: "owner")
@@ -175,7 +178,7 @@ extension ProcessTests {
         let lifted: CommandResult = try kho("agreement", "approve", code, says: "granted fields: name\n")
         #expect(lifted.errors.contains("lifts a suspension"))
         let folder: String = "--to=\(cluster.folder)/exported"
-        #expect(try !kho("catalogue", "export", folder).errors.contains("pause"))
+        try kho("catalogue", "export", folder)
 
         let today = CalendarDate(day: Int32((WallClock.now() + 7 * 3_600_000) / 86_400_000)).text
         let (until, reason) = ("--until=2099-12-31", "--reason=Bảo trì")
@@ -185,8 +188,12 @@ extension ProcessTests {
         #expect(try kho("agreement", "show", code).output.contains(" until 2099-12-31\n"))
         #expect(try kho("agreement", "list", as: "tax", says: "\"Bảo trì\"").output.contains("  paused  "))
         try kho("agreement", "approve", code, says: "an approval ends no pause")
-        try kho("catalogue", "export", folder, "--force", says: "agreement \(code) has a pause")
-        try kho("agreement", "pause", code, "--urgent", "--until=30/12/2099", reason, as: "owner", says: "it replaces")
+        try kho("catalogue", "export", folder, "--force")
+        #expect(try Files.text("\(cluster.folder)/exported/agreements.yaml").contains("Bảo trì"))
+        try kho("diff", "-f", "\(cluster.folder)/exported/agreements.yaml")
+        let shorter: String = "--until=30/12/2099"
+        try kho("agreement", "pause", code, "--urgent", shorter, reason, as: "owner", status: 65, says: "with --lift")
+        try kho("agreement", "pause", code, "--urgent", shorter, reason, "--lift", as: "owner", says: "it replaces")
         try kho("dataset", "pause", "ho", "--cancel", as: "owner", says: "kho agreement pause --cancel")
         try kho("agreement", "pause", code, "--cancel", as: "owner")
         try kho("get", "ho", "1", as: "tax")
@@ -194,7 +201,8 @@ extension ProcessTests {
         try kho("dataset", "pause", "ho", "--urgent", until, reason)
         try kho("get", "ho", "1", as: "tax", status: 77, says: "until 2099-12-31: \"Bảo trì\"\nkho: error KHO-2005")
         try kho("dataset", "list", says: "dataset ho has a pause from")
-        try kho("catalogue", "export", folder, "--force", says: "the files have no pauses")
+        try kho("catalogue", "export", folder, "--force")
+        #expect(try Files.text("\(cluster.folder)/exported/datasets.yaml").contains("Bảo trì"))
         try kho("get", "ho", "1", status: 1, says: "only a consumer's certificate")
         try kho("get", "ho", "1", as: "owner")
         let partly = try kho("dataset", "review", "ho", "none", as: "owner", status: 77, says: "dataset none: ")

@@ -56,7 +56,7 @@ CONDITIONS = [
 ]
 CLINICS = """
 {kind: dataset, code: phong-kham, name: Phòng khám được cấp phép, owner: my-agency, class: open, key: ma, keyTitle: Mã,
-  fields: [{name: ten, title: Tên phòng khám, kind: string, sensitivity: public},
+  keySensitivity: public, fields: [{name: ten, title: Tên phòng khám, kind: string, sensitivity: public},
     {name: bac_si, title: Bác sĩ, kind: string, sensitivity: personal},
     {name: thue, title: Mã số thuế, kind: int64, sensitivity: public},
     {name: mo, title: Hoạt động từ, kind: int64, sensitivity: public},

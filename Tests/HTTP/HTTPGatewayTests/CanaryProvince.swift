@@ -35,7 +35,8 @@ struct CanaryProvince {
             "{kind: codeList, code: communes, owner: owner, class: open, fields: [\(field("name", "public"))]}",
             "{kind: codeList, code: unlisted-zones, name: Unlisted, owner: owner, class: sharedOnRequest, "
                 + "fields: [\(field("unlisted_name", "public"))]}",
-            "{kind: dataset, code: shops, owner: owner, class: open, \(listed), fields: [\(field("name", "public")), "
+            "{kind: dataset, code: shops, owner: owner, class: open, keySensitivity: public, \(listed), "
+                + "fields: [\(field("name", "public")), "
                 + "\(field("commune", "public", list: "communes")), "
                 + "\(field("zone", "public", list: "unlisted-zones")), "
                 + "\(field("holder", "personal")), \(field("capital", "internal"))]}",

@@ -37,7 +37,8 @@ import Testing
     @Test func onlyTheConfirmationDatesAListWithAPrivateColumn() async throws {
         try served.apply(
             """
-            {kind: dataset, code: clinics, owner: owner, class: open, about: {frequency: quarterly}, fields: [
+            {kind: dataset, code: clinics, owner: owner, class: open, keySensitivity: public,
+              about: {frequency: quarterly}, fields: [
               {name: name, kind: string, sensitivity: public}, {name: doctor, kind: string, sensitivity: personal}]}
             """)
         let today = CalendarDate(day: LocalDay(at: WallClock.now()).rawValue).text

@@ -47,7 +47,7 @@ import Testing
         let served = try #require(ServedCluster.current)
         try served.apply(
             "{kind: principal, agency: tax, code: clerk, identities: {bus: clerk}}",
-            "{kind: dataset, code: cases, owner: owner, class: sharedByDefault, fields: ["
+            "{kind: dataset, code: cases, owner: owner, class: sharedByDefault, keySensitivity: public, fields: ["
                 + "{name: name, kind: string, sensitivity: public}, {name: ill, kind: bool, sensitivity: personal}, "
                 + "{name: poor, kind: bool, sensitivity: personal}]}",
             "{kind: agreement, code: care, dataset: cases, consumer: tax/clerk, actions: [get, scan, count, write], "
@@ -81,7 +81,7 @@ import Testing
         let served = try #require(ServedCluster.current)
         try served.apply(
             "{kind: principal, agency: tax, code: reader, identities: {bus: reader}}",
-            "{kind: dataset, code: phones, owner: owner, class: sharedByDefault, fields: ["
+            "{kind: dataset, code: phones, owner: owner, class: sharedByDefault, keySensitivity: public, fields: ["
                 + "{name: name, kind: string, sensitivity: public}, {name: phone, kind: string, sensitivity: personal}]}",
             "{kind: agreement, code: calls, dataset: phones, consumer: tax/reader, actions: [get], fields: [phone], "
                 + "purpose: p}")

@@ -79,7 +79,7 @@ import Testing
     @Test func columnsOfAnotherListAreMatchedAsItsImportMatchesThem() async throws {
         func list(_ code: String, _ fields: (names: String, level: String)...) throws {
             let all = fields.map { "{name: \($0.names), kind: string, sensitivity: \($0.level)}" }
-            let rest = "class: sharedByDefault, fields: [\(all.joined(separator: ", "))]"
+            let rest = "class: sharedByDefault, keySensitivity: public, fields: [\(all.joined(separator: ", "))]"
             try office.apply("{kind: dataset, code: \(code), owner: owner, \(rest)}")
         }
         try list("kin1", ("name, title: Họ tên", "personal"))

@@ -88,6 +88,7 @@ examples 'agreement show'
 examples 'agreement apply'
 examples 'agreement pause'
 examples 'agreement suspend'
+kho agreement approve shops-for-reader
 examples 'agreement approve'
 for code in tt-2026-017 tt-2026-018; do
     echo "- {kind: agreement, code: $code, dataset: shops, consumer: other-agency/reader, actions: [get]," \
