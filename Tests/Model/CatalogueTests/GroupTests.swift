@@ -81,6 +81,7 @@ import Testing
         #expect(try world.act(.suspend, ["code": code, "members": ["b"]])["warnings"] == nil)
         let second = try world.act(.offer, Self.offer.replacing("purpose", by: "other"))
         #expect(second["warnings"]?.array?.count == 1)
+        try world.act(.approve, ["code": second["code"] ?? .null, "members": ["b"]])
         #expect(try world.act(.revoke, ["code": code, "members": ["b"]])["warnings"]?.array?.count == 1)
     }
 
