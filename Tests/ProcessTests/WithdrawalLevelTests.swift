@@ -19,7 +19,8 @@ extension ProcessTests {
                 """
                 - {kind: agency, code: a}
                 - {kind: principal, agency: a, code: s}
-                - {kind: data, code: d, owner: a, class: sharedOnRequest, fields: [\(list)]}
+                - {kind: agency, code: o}
+                - {kind: data, code: d, owner: o, class: sharedOnRequest, fields: [\(list)]}
                 - {kind: agreement, code: g, dataset: d, consumerAgency: a, actions: [get], fields: "*", purpose: p}
 
                 """, to: file)

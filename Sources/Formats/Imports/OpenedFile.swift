@@ -51,6 +51,13 @@ package struct OpenedFile {
             }
             return
         }
+        for column in hints.keyColumns where !dataset.hasPersonalKey {
+            guard case .field(let part) = ColumnNames(dataset).target(of: column), part.sensitivity >= .personal
+            else { continue }
+            throw FileRefusal(
+                "the keys would have personal data, and the dataset's keys are not personal", column: column,
+                remedy: "ask an administrator to give the dataset keySensitivity: personal")
+        }
         var hints = hints
         if hints.keyColumns.isEmpty, !dataset.keyParts.isEmpty,
             !SurveyedFile.hasKey(file, names: ColumnNames(dataset), hints)

@@ -10,7 +10,7 @@ extension CatalogueDifference {
         ],
         .principal: [
             ("role", "consumer"), ("attributes", .object([])), ("identities", .object([])), ("active", true),
-            ("steward", .null), ("clerk", .null),
+            ("steward", .null), ("clerk", .null), ("limited", .null),
         ],
         .rules: [("publish", .null), ("unnamed", .null)],
         .agreement: [

@@ -30,11 +30,13 @@ struct LiveDataset {
         let id: DatasetID = try await client.dataset(named: code).id
         // Before the description, so that it is not after `index`.
         var terms: ErasureTerms?
+        var isDenied = false
         do throws(CommandError) { terms = try await client.erasureTerms(of: code, withMembers: false) } catch {
             // A caller that is not the owner is refused below.
             guard [ErrorCode.unsupported.rawValue, ErrorCode.denied.rawValue].contains(error.number) else {
                 throw error
             }
+            isDenied = error.number == ErrorCode.denied.rawValue
         }
         let answer: Description, identity: (cluster: ClusterID, principal: String)
         do throws(KhoError) {
@@ -43,7 +45,7 @@ struct LiveDataset {
         } catch { throw CommandError(error) }
         guard let dataset = answer.datasets.first else { throw CommandError(WireError(.denied)) }
         // Any other writer may be shown only some fields or records, and would restore the rest wrongly.
-        guard identity.principal.hasPrefix("consumer/\(dataset.owner)/") else {
+        guard !isDenied, identity.principal.hasPrefix("consumer/\(dataset.owner)/") else {
             throw CommandError(
                 ErrorCode.denied.rawValue, "only a system of agency \(dataset.owner) can undo writes to \(code)",
                 remedy: "--context with the owner's; kho context list", status: .noPermission)

@@ -122,6 +122,8 @@ extension AdminService {
                 let (result, whole) = try changed.applyCompleted(
                     change, by: plan.actor, at: state.position.index.next, time: state.time)
                 try expectHarmless(result, changed, stack)
+                try changed.expectNoOmission(in: result, by: change.document, since: before)
+                try changed.expectNoLifting(in: result, since: before)
                 let old = result.kind == .dataset ? before.dataset(code: result.code) : nil
                 var warnings: [String] = []
                 if let check {

@@ -47,6 +47,7 @@ struct ObjectFileOptions: ParsableArguments {
         if changes.mayMoveIdentitiesApart, let principals = try? await cluster.administration().list(ListRequest(kind: "principal")) {
             changes.joinMovingIdentities(among: principals)
         }
+        try? await changes.dropWithdrawn(heldBy: cluster.administration())
         let joined = changes.indices.filter { changes[$0].kind == .dataset && changes[$0].document["keyFrom"] != nil }
         guard !joined.isEmpty, let node = try? await cluster.administration().call(.nodeStatus).identity,
             node.level ?? 0 < Level.six.rawValue
