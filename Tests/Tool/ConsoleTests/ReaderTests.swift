@@ -26,6 +26,17 @@ import Testing
         #expect(try read(text).first?.document["a"] == ["123", "true", "null", "", 5, .double(1.5), true, .null, "x"])
     }
 
+    @Test(arguments: ["where:", "where: # none", "where: ~", "x: {where}", "x: {where: , y: 1}", "x: [where: ]"])
+    func aKeyWithoutAValueIsRefused(line: String) {
+        let error = #expect(throws: InputError.self) { try read("a: 1\n\(line)\nb: 2\n") }
+        #expect(error?.line == 2)
+        #expect("\(String(describing: error))".contains("where has no value"))
+    }
+
+    @Test func onlyTheWordClearsAKey() throws {
+        #expect(try read("a: null\nb: ''\n---\n").map(\.document) == [["a": .null, "b": ""], .null])
+    }
+
     @Test func severalDocumentsAndListsHaveTheirLines() throws {
         let parts = try read("a: 1\n---\n- b: 2\n- c: 3\n")
         #expect(parts.map(\.document) == [["a": 1], ["b": 2], ["c": 3]])

@@ -71,7 +71,12 @@ package enum YAMLReader {
                 var members: [Document.Member] = []
                 for (key, value) in pairs {
                     guard case let .scalar(name) = key else { throw error(key, "a member's name must be a text") }
-                    members.append(.init(name.string, try document(value, depth: depth - 1)))
+                    let document = try document(value, depth: depth - 1)
+                    // A template with an empty variable would clear what the key limits.
+                    guard document != .null || value.scalar?.string.lowercased() == "null" else {
+                        throw error(key, "\(name.string) has no value; give it one, or write null to clear it")
+                    }
+                    members.append(.init(name.string, document))
                 }
                 return .object(members)
             case .alias: throw error(node, "the alias refers to no earlier anchor")
