@@ -28,7 +28,7 @@ import Testing
         try user.expect(user.run("agreement", "list")).output.split(separator: "\n").filter { $0.contains("tro-cap") }
     }
 
-    @Test func linksLeadToARequestAndLaterStartsKeepTheDecisionAndOwnData() throws {
+    @Test func linksLeadToARequestAndLaterStartsGiveNothingBack() throws {
         let first: [String] = try links()
         let code: String = String(try #require(try agreements().first).prefix { $0 != " " })
         #expect(try page(first[0]).contains(code) && page(first[1]).contains("Cán bộ B"))
@@ -39,14 +39,20 @@ import Testing
         for link in try links() + first { #expect(try page(link + "agreements").contains(code)) }
         #expect(try agreements().map { $0.contains("refused") } == [true])
         let file: String = user.home.path + "/own.yaml"
+        try Files.write("{kind: principal, agency: my-agency, code: dau-moi, steward: false}\n", to: file)
+        try user.expect(user.run("apply", "-f", file))
+        try user.expect(user.run("stop", user.path))
+
+        _ = try links()
+        let post: String = try user.expect(user.run("principal", "show", "my-agency/dau-moi", "-o", "yaml")).output
+        #expect(!post.contains("steward: true"), "\(post)")
         let fields: String = "fields: [{name: a, kind: string, sensitivity: internal}]"
         try Files.write("{kind: data, code: rieng, owner: my-agency, class: sharedByDefault, \(fields)}\n", to: file)
         try user.expect(user.run("apply", "-f", file))
         try user.expect(user.run("stop", user.path))
 
-        let again: CommandResult = try user.expect(start())
-        #expect(again.errors.contains("could get access to your datasets: rieng"), "\(again.errors)")
-        #expect(try page(first[0] + "agreements").contains(code))
+        let again: CommandResult = try start()
+        #expect(again.status == 1 && again.errors.contains("your dataset rieng"), "\(again.errors)")
     }
 
     @Test func theAdviceAfterAFailureStartsThePagesAgain() async throws {

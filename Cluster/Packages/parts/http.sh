@@ -52,8 +52,9 @@ say "a certificate is renewed, and a new key of the provider is shown and regist
 expect kho cert client --dir secrets --role gateway --agency operations --system kho-stewards --name short --days 20
 for kind in key crt; do cat secrets/short.$kind >"$machines/q2/etc/kho/kho-stewards.$kind"; done
 cat secrets/sign-on/site.crt >>secrets/sign-on/provider.crt
-shown kho deploy --yes
-said "issuer sso  + key"
+ends_with 2 kho deploy --yes
+expect sh -c "$(grep -m1 -o 'printf %s .*' "$scratch/last")"
+said updated
 is_renewed q2 kho-stewards
 
 say "an issuer that was deactivated stays so"

@@ -105,9 +105,7 @@ final class StartRun {
     /// Starts the pages for stewards, if they are wanted. Returns the lines with their links.
     private func start(_ trial: StewardTrial?) async throws -> [Message] {
         guard let trial else { return [] }
-        let refusal = try await supervisor.watching { [cluster, listensAll] in
-            try await trial.refusal(cluster.storage, isLocal: !listensAll)
-        }
+        let refusal = try await supervisor.watching { [cluster] in try await trial.refusal(cluster.storage) }
         if let refusal {
             // The command of a container stays as it is, while its volume gets the user's data.
             guard listensAll else { throw refusal }

@@ -39,9 +39,7 @@ struct StewardTrial: Sendable {
     }
 
     /// Why the trial must not run here: the repository has a dataset of the user's own.
-    ///
-    /// - Parameter isLocal: only this machine reaches the pages. A repository that began as a trial then gets a warning.
-    func refusal(_ administration: Administration, isLocal: Bool) async throws(CommandError) -> CommandError? {
+    func refusal(_ administration: Administration) async throws(CommandError) -> CommandError? {
         let issuers = try await administration.list(ListRequest(kind: "issuer"))
         let hasRun = issuers.contains { $0["code"]?.string == LinkSignOn.issuer }
         var own: [String] = []
@@ -51,30 +49,25 @@ struct StewardTrial: Sendable {
             if await !ExampleSharing(layout: layout).isUnused(dataset) { own.append(code) }
         }
         guard let code = own.first else { return nil }
-        if hasRun, isLocal {
-            let codes = own.joined(separator: ", ")
-            StandardStreams.warn("whoever has a link of this trial could get access to your datasets: \(codes)")
-            return nil
-        }
         return CommandError(
             ErrorCode.refused.rawValue,
             "--stewards adds an invented agency, which could get access to your dataset \(code)",
             remedy: .verbatim("\(StartFolder(folder.path + "-stewards").command("start")) --stewards"))
     }
 
-    /// Registers and writes what is missing. Earlier decisions and records stay.
+    /// Registers and writes what is missing. What exists stays as it is, since somebody may have narrowed it.
     ///
     /// - Returns: the lines that give each steward a link.
     func prepare(_ administration: Administration) async throws(CommandError) -> [Message] {
         func list(_ kind: String, _ member: String = "code") async throws(CommandError) -> [String] {
             try await administration.list(ListRequest(kind: kind)).compactMap { $0[member]?.string }
         }
-        let datasets: [String] = try await list("dataset")
+        let hasNewKey: Bool = FileAccess.isMissing(folder.certificates.key(LinkSignOn.issuer))
         let signOn: LinkSignOn = try signOn(), consumer = ExampleRegister.consumer
         try StartCertificates(folder.certificates).addGateway(Self.name)
         try writeConfiguration()
         let knowsClerks = try await ClusterStatus.take(administration).level >= Level.five.rawValue
-        var objects: [(kind: String, object: Document)] = [
+        let objects: [(kind: String, object: Document)] = [
             (
                 "principal",
                 ["code": .string(Self.name), "agency": .string(StartCertificates.operators), "role": "gateway"]
@@ -85,15 +78,19 @@ struct StewardTrial: Sendable {
             ("principal", LinkSignOn.steward(of: consumer.agency, isClerk: false)),
             ("principal", ExampleRegister.system),
         ]
-        for dataset in ExampleRegister.datasets where !datasets.contains(dataset["code"]?.string ?? "") {
-            objects.append(("dataset", dataset))
-        }
-        for (kind, object) in objects {
-            _ = try await administration.call(.catalogueApply, ApplyRequest(kind: kind, object: object))
+        var canPropose: Bool = true
+        for (kind, object) in objects + ExampleRegister.datasets.map({ (kind: "dataset", object: $0) }) {
+            let old: Document? = try await administration.list(ListRequest(kind: kind)).first {
+                $0["code"] == object["code"] && $0["agency"] == object["agency"]
+            }
+            if let old, old["active"] == false || old["steward"] != object["steward"] { canPropose = false }
+            guard old == nil || kind == "issuer" && hasNewKey else { continue }
+            let missing = (object.members ?? []).filter { old == nil || $0.name == "code" || $0.name == "keys" }
+            _ = try await administration.call(.catalogueApply, ApplyRequest(kind: kind, object: .object(missing)))
         }
         let owner: String = signOn.token(agency: FirstAgency.code, person: "Cán bộ A")
         let asker: String = signOn.token(agency: consumer.agency, person: "Cán bộ B")
-        if try await !list("agreement", "dataset").contains(ExampleRegister.code) {
+        if canPropose, try await !list("agreement", "dataset").contains(ExampleRegister.code) {
             do throws(KhoError) { try await propose(owner: owner, asker: asker) } catch { throw CommandError(error) }
         }
         let language: String = Localization.current.language == .english ? "en/" : ""

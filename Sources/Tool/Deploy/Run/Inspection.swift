@@ -5,6 +5,7 @@ import ClusterAdmin
 import Configuration
 import Console
 import Core
+import JSON
 import Localization
 import NodeFiles
 
@@ -243,6 +244,13 @@ struct Inspection {
             let effect = answer.objects.last?.effect
             if effect == "unchanged" { registrations.removeLast() }
             if effect == "updated" { issuerChanges = answer.lines.filter { $0.kind == "issuer" && !$0.isRemark } }
+            // A new key cannot be told from one that an administrator has taken out.
+            if issuerChanges.contains(where: { !$0.effect.isEmpty }) {
+                let line: String = registrations.removeLast().command
+                let reason: Message = "the issuer would accept more tokens, so it stays as it is; to change it: \(line)"
+                if !CommandResult.completeness.reasons.contains(reason) { StandardStreams.doubt(reason) }
+                issuerChanges = []
+            }
         }
         // `kho init` begins the catalogue and raises the level before any other node joins.
         guard status.nodes.allSatisfy(\.isVoter), [1, 3, 5].contains(status.nodes.count) else { return }
@@ -313,6 +321,15 @@ extension ClusterFile {
         else { return principals }
         let issuer = try signOn.issuer(for: machine.principal(of: gateway, secrets))
         return principals + [ApplyRequest(kind: "issuer", object: issuer)]
+    }
+}
+
+extension ApplyRequest {
+    /// The shell's command that applies the object.
+    var command: String {
+        let whole = Document.object([.init("kind", .string(kind))] + (object.members ?? []))
+        let text = JSONWriter.indented(whole).split(separator: "\n").map { String($0).trimmed }.joined()
+        return "printf %s '\(text.replacing("'", with: "\\u0027"))' | kho apply -f -"
     }
 }
 
