@@ -21,7 +21,8 @@ extension KhoTarget {
 
     /// Changes one object of the catalogue.
     func apply(_ kind: String, _ object: Document, verb: String = "apply") async throws {
-        _ = try await administrator?.call(.catalogueApply, ApplyRequest(kind: kind, verb: verb, object: object))
+        let request = ApplyRequest(kind: kind, verb: verb, object: object, isForced: true)
+        _ = try await administrator?.call(.catalogueApply, request)
     }
 
     /// Binds the commune of both datasets to a code list, and enrols the commune.

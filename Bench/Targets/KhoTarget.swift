@@ -133,7 +133,8 @@ final class KhoTarget: Target {
         if workload.content != .plain { try await buildIndexes() }
         if workload.isLogged != isLogged {
             // The same records in the same pages serve both sides of a ratio.
-            let change = ApplyRequest(kind: "dataset", object: Self.dataset("things", namesPerson: workload.isLogged))
+            let dataset: Document = Self.dataset("things", namesPerson: workload.isLogged)
+            let change = ApplyRequest(kind: "dataset", object: dataset, isForced: true)
             _ = try await administrator?.call(.catalogueApply, change)
             isLogged = workload.isLogged
         }

@@ -195,7 +195,7 @@ struct ConformanceFailure: Error, CustomStringConvertible {
         if let object = event["apply"] {
             let file = folder.path + "/change.json"
             try Files.write(JSONWriter.compact(object), to: file)
-            try cluster.command(["apply", "-f", file])
+            try cluster.command(["apply", "--yes", "-f", file])
         } else if event["kho"] != nil {
             try cluster.command(words("kho").map { $0.replacing("$certificates", with: cluster.certificates) })
         } else if event["stop"] != nil {

@@ -96,7 +96,10 @@ extension ProcessTests {
         #expect(try await git.run("agency", "show", git.agency).status == 1)
 
         let file = try git.dataset("removed: [b]\n", fields: ["a"])
-        for command in [["diff"], ["apply", "--dry-run"], ["apply"]] {
+        result = try await git.run("apply", "-f", git.agencies(), file)
+        #expect(result.status == 64 && result.errors.contains("values of the field b are deleted"), "\(result.errors)")
+        #expect(try await git.run("agency", "show", git.agency).status == 1)
+        for command in [["diff"], ["apply", "--dry-run"], ["apply", "--yes"]] {
             result = try await git.world.run(command + ["-f", file])
             #expect(result.status == (command == ["diff"] ? 2 : 0), "\(result.errors)")
             #expect(result.output.contains("- field b"), "\(result.output)")

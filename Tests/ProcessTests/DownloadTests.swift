@@ -60,7 +60,7 @@ extension ProcessTests {
         private func apply(_ objects: String, _ http: HTTPWorld) async throws {
             let file = http.world.folder + "/download.yaml"
             try Files.write(objects, to: file)
-            _ = try await http.world.succeed(["apply", "-f", file])
+            _ = try await http.world.succeed(["apply", "--yes", "-f", file])
         }
 
         /// A download whose reader has taken its beginning alone.

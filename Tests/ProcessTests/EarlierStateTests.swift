@@ -61,7 +61,7 @@ import Testing
         try user.startWithWorkbook()
         let steward: String = user.home.path + "/steward.yaml", data: String = user.path + "/q1/data"
         try Files.write("{kind: principal, agency: my-agency, code: owner, steward: true}", to: steward)
-        try user.expect(user.run("apply", "-f", steward))
+        try user.expect(user.run("apply", "--yes", "-f", steward))
         try user.expect(
             user.run(
                 "dataset", "pause", "example", "--from", "2098-03-02", "--until", "2098-03-09", "--reason", "R",

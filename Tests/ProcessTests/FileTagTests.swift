@@ -18,7 +18,7 @@ extension ProcessTests {
         private func apply(more sensitivity: String, _ http: HTTPWorld) async throws {
             let file = http.world.folder + "/tag.yaml"
             try Files.write(Self.catalogue.replacing("MORE", with: sensitivity), to: file)
-            _ = try await http.world.succeed(["apply", "-f", file])
+            _ = try await http.world.succeed(["apply", "--yes", "-f", file])
         }
 
         private func put(_ text: String, _ http: HTTPWorld) throws {

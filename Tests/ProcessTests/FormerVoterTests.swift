@@ -47,7 +47,7 @@ extension ProcessTests {
             #expect(result.status == 69, "\(command): \(result.errors)")
         }
         let alone = try ChildProcess.run(cluster.kho, apply, environment: ["HOME": node.dataFolder])
-        #expect(alone.status == 0 && alone.errors.contains("only the syntax"), "\(alone.errors)")
+        #expect(alone.status == 2 && alone.errors.contains("only the syntax"), "\(alone.errors)")
 
         // It moves, and its certificate names the old address.
         #expect(try !cluster.run(["config", "check", node.configuration]).errors.contains("does not name"))

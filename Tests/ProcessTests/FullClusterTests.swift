@@ -81,7 +81,7 @@ extension ProcessTests {
 
     func apply(_ text: String) async throws {
         try Files.write(text, to: small.folder + "/catalogue.yaml")
-        try await small.succeed(["apply", "-f", small.folder + "/catalogue.yaml"])
+        try await small.succeed(["apply", "--yes", "-f", small.folder + "/catalogue.yaml"])
     }
 
     /// Writes records whose values are in no order. Each takes some 4 KB with its entries.

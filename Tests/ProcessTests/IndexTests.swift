@@ -37,7 +37,7 @@ import Testing
                       {name: name, kind: string, sensitivity: internal}]}
             """
         try Files.write(text, to: world.folder + "/indexed.yaml")
-        let result = try await world.run(["apply", "-f", world.folder + "/indexed.yaml"])
+        let result = try await world.run(["apply", "--yes", "-f", world.folder + "/indexed.yaml"])
         try #require(result.status == 0, "\(result.errors)")
         return result
     }

@@ -148,7 +148,7 @@ extension ProcessTests {
 extension SmallCluster {
     fileprivate func apply(_ text: String) async throws {
         try Files.write(text, to: folder + "/objects.yaml")
-        try await succeed(["apply", "-f", folder + "/objects.yaml"])
+        try await succeed(["apply", "--yes", "-f", folder + "/objects.yaml"])
     }
 
     /// Runs `kho` until it prints the text and ends with the status.

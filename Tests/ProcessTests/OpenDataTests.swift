@@ -40,7 +40,7 @@ extension ProcessTests {
                 let fields = "fields: [{name: text, kind: string, sensitivity: public}]"
                 try Files.write(
                     "kind: dataset\ncode: dong-lai\nowner: so-y-te\nclass: \(sharing)\n\(fields)\n", to: file)
-                _ = try await http.world.succeed(["apply", "-f", file])
+                _ = try await http.world.succeed(["apply", "--yes", "-f", file])
             }
             func status() throws -> Int { try http.ask("/datasets/dong-lai").status }
             try await apply("open")

@@ -84,7 +84,7 @@ extension ProcessTests {
         let refused = try await apply("fields: [\(n)], removed: [m], indexes: [{fields: [n], unique: [n]}]")
         #expect(refused.status == 65)
         #expect(refused.errors.contains("replace the index first"))
-        #expect(try await apply("indexes: [{fields: [m]}]").errors.contains("unique (n) is dropped"))
+        #expect(try await apply("indexes: [{fields: [m]}]").errors.contains("unique (n) ends"))
     }
 
     @Test func aDuplicateWithoutItsLastTryIsLeftForTheResumedImport() async throws {

@@ -65,7 +65,7 @@ extension ProcessTests {
         let members = try await Members(storage: 1, founders: 1, older: ["n1"])
         defer { members.end() }
         func apply(_ kind: Document, _ document: Document) async throws -> [Document] {
-            let changes: Document = ["changes": [["kind": kind, "document": document]]]
+            let changes: Document = ["changes": [["kind": kind, "document": document, "yes": true]]]
             return try await members.call("catalogue.change", changes)["objects"]?.array?[0]["warnings"]?.array ?? []
         }
         let fields: [Document] = ["a", "b", "c"].map { ["name": $0, "kind": "string", "sensitivity": "public"] }
@@ -118,6 +118,17 @@ extension ProcessTests {
         let less: Document = ["kind": "dataset", "document": ["code": "d", "removed": ["capital"]]]
         let line = try await change([less], dryRun: true)["lines"]?.array?.first
         #expect(line?["effect"] == "LOSES DATA" && line?["detail"] == "2 records have a value")
+        // A consent holds for its risks, and for the catalogue that was shown.
+        func isApplied(with consent: Document, after plan: Document) async -> Bool {
+            let agreed: Document = .object((less.members ?? []) + [.init("consent", consent)])
+            let request: Document = ["changes": [agreed], "policyIndex": plan["policyIndex"] ?? .null]
+            return (try? await members.call("catalogue.change", request)) != nil
+        }
+        let plan = try await change([less], dryRun: true)
+        let risks: Document = try #require(plan["objects"]?.array?[0]["risks"])
+        #expect(await !isApplied(with: ["it becomes a steward"], after: plan))
+        _ = try await change([["kind": "agency", "document": ["code": "meanwhile"]]])
+        #expect(await !isApplied(with: risks, after: plan))
         let principal: Document = ["agency": "a", "code": "sys"]
         _ = try await change([["kind": "principal", "verb": "deactivate", "document": principal]])
         let kept = try await change([["kind": "principal", "document": principal]], dryRun: true)["lines"]?.array?.first

@@ -13,7 +13,7 @@ extension ProcessTests {
             try cluster.start(name)
         }
         try await Self.patience("level 2") { (try? await members.call("cluster.upgrade", ["level": 2])) != nil }
-        func apply(_ fields: String...) throws -> CommandResult {
+        func apply(_ fields: String..., status: Int32 = 0) throws -> CommandResult {
             let list = fields.map { "{name: \($0), kind: string, sensitivity: personal}" }.joined(separator: ", ")
             try Files.write(
                 """
@@ -25,14 +25,15 @@ extension ProcessTests {
 
                 """, to: file)
             let result = try cluster.run(["apply", "-f", file])
-            #expect(result.status == 0, "\(result.errors)")
+            #expect(result.status == status, "\(result.errors)")
             return result
         }
         let delete = ["principal", "delete", "a/s", "--yes"]
 
         #expect(try apply("x").errors.isEmpty)
         #expect(try cluster.run(delete).errors.contains("remove it from your files"))
-        #expect(try apply("x", "y").errors.contains("also grants fields that came later"))
+        #expect(try apply("x", "y", status: 64).errors.contains("also grants fields that came later"))
+        try await members.succeed(["apply", "--yes", "-f", file])
 
         try await members.succeed(["cluster", "upgrade", "--yes"])
         #expect(try cluster.run(["diff", "-f", file]).status == 0)

@@ -164,7 +164,7 @@ enum Mounting {
     func apply(_ kind: String, _ document: Document, verb: String? = nil) async throws {
         let client = try AdminClient(endpoints: cluster.nodes.map(\.adminAddress), tls: tls("admin"), settings: KhoSettings(deadline: .seconds(20)))
         defer { client.close() }
-        _ = try await client.call("catalogue.apply", ["kind": .string(kind), "document": document])
+        _ = try await client.call("catalogue.apply", ["kind": .string(kind), "document": document, "yes": true])
     }
 
     /// Waits until all four nodes are at one index; records and digest of the dataset on each must be equal. The number of records.

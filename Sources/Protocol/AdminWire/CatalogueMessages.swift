@@ -86,16 +86,22 @@ package struct ApplyRequest: AdminRequestBody {
     package var verb: String?
     /// The object as a file has it; for other verbs than `apply`, its code.
     package var object = Document.null
+    /// The sentences of `ChangedObject.risks` to which somebody has agreed. Any other risk refuses the request.
+    package var consent: [String]?
+    /// Consent to whatever the change does.
+    package var isForced: Bool = false
 
     package init() {}
-    package init(kind: String, verb: String? = nil, object: Document) {
-        (self.kind, self.verb, self.object) = (kind, verb, object)
+    package init(kind: String, verb: String? = nil, object: Document, isForced: Bool = false) {
+        (self.kind, self.verb, self.object, self.isForced) = (kind, verb, object, isForced)
     }
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
         coder.text("kind", &kind)
         coder.optional("verb", &verb)
         coder.required("document", &object)
+        coder.optional("consent", &consent)
+        coder.flag("yes", &isForced)
     }
 }
 
@@ -127,6 +133,8 @@ package struct ChangeRequest: AdminRequestBody {
     package var holds: Bool = false
     /// `held` of the previous dry run, whose result this one changes further.
     package var held: Int64?
+    /// The only version of the catalogue that it may change; nil for any.
+    package var policyIndex: Int64?
 
     package init() {}
     package init(changes: [ApplyRequest], isDryRun: Bool = false) {
@@ -138,6 +146,7 @@ package struct ChangeRequest: AdminRequestBody {
         coder.flag("dryRun", &isDryRun)
         coder.flag("hold", &holds)
         coder.optional("held", &held)
+        coder.optional("policyIndex", &policyIndex)
     }
 
     package var isReadOnly: Bool { isDryRun }
@@ -154,6 +163,8 @@ package struct ChangeAnswer: AdminObject {
     package var level: Int64 = 0
     /// The number under which the node holds a dry run's result; without `holds`, the request's `held`.
     package var held: Int64?
+    /// The version of the catalogue after the request. Nodes up to release 0.8.0 name neither this nor any risks.
+    package var policyIndex: Int64?
 
     package init() {}
     package init(objects: [ChangedObject], lines: [ChangeLine], index: Int64?, level: Int64) {
@@ -166,6 +177,7 @@ package struct ChangeAnswer: AdminObject {
         coder.optional("index", &index)
         coder.required("level", &level)
         coder.optional("held", &held)
+        coder.optional("policyIndex", &policyIndex)
     }
 }
 
@@ -176,6 +188,8 @@ package struct ChangedObject: AdminObject {
     /// `created`, `updated`, `unchanged` or `deleted`.
     package var effect = ""
     package var warnings: [String]?
+    /// What the change does only with consent, as sentences.
+    package var risks: [String]?
 
     package init() {}
     package init(kind: String, code: String, effect: String, warnings: [String]?) {
@@ -187,6 +201,7 @@ package struct ChangedObject: AdminObject {
         coder.required("code", &code)
         coder.required("effect", &effect)
         coder.optional("warnings", &warnings)
+        coder.optional("risks", &risks)
     }
 
     /// Whether the object differs from what it was.

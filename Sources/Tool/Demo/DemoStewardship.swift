@@ -41,7 +41,8 @@ extension DemoScript {
         let (commune, listed, before) = try await report.step(title) {
             try cluster.local.makeConsumer(agency: party.agency, system: party.system, name: party.identity)
             for (kind, document) in catalogue.stewardship {
-                _ = try await cluster.administration.call(.catalogueApply, ApplyRequest(kind: kind, object: document))
+                let request = ApplyRequest(kind: kind, object: document, isForced: true)
+                _ = try await cluster.administration.call(.catalogueApply, request)
             }
             let commune = try await cluster.client(party.identity)
             let found = try await commune.steward(.catalogue)["datasets"]?.array ?? []

@@ -77,7 +77,7 @@ final class ServedCluster: @unchecked Sendable {
     func apply(_ objects: String...) throws {
         let file = cluster.folder + "/objects.yaml"
         try Files.write(objects.joined(separator: "\n---\n") + "\n", to: file)
-        try cluster.commandWhenReady(["apply", "-f", file])
+        try cluster.commandWhenReady(["apply", "--yes", "-f", file])
     }
 
     private func shell(_ script: String, _ arguments: [String] = []) throws -> String {

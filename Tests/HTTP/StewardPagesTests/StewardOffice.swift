@@ -103,7 +103,7 @@ final class StewardOffice: @unchecked Sendable {
     func apply(_ objects: String...) throws {
         let file: String = cluster.folder + "/objects.yaml"
         try Files.write(objects.joined(separator: "\n---\n") + "\n", to: file)
-        try cluster.commandWhenReady(["apply", "-f", file])
+        try cluster.commandWhenReady(["apply", "--yes", "-f", file])
     }
 
     /// Makes an agreement that gives `tax/system` names and communes of `ho`. `more` continues its members.

@@ -121,9 +121,10 @@ struct AdminSamples {
                 changed.without("warnings").with(["lines": []]))
         case .catalogueChange:
             let answer: Document = ["objects": [changed], "lines": [line], "index": 9, "level": 2]
+            let agreed: Document = ["changes": [change.with(["consent": ["r"], "yes": true])], "policyIndex": 8]
             return .init(
-                .catalogueChange, [["changes": [change]], ["changes": [change], "dryRun": true]], answer,
-                answer.without("index"))
+                .catalogueChange, [["changes": [change]], ["changes": [change], "dryRun": true], agreed], answer,
+                answer.without("index"), answer.with(["objects": [changed.with(["risks": ["r"]])], "policyIndex": 9]))
         case .stewardship:
             return .init(.stewardship, [["method": "dataset.review", "document": ["code": "d"]]], changed)
         case .accessExplain:

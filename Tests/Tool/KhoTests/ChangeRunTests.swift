@@ -112,6 +112,48 @@ import Testing
         #expect(outcome.failure?.details == ["0 objects applied, and perhaps more; repeat the command"])
     }
 
+    /// A node at policy index 5, for which every change of `a1400` is a risk.
+    private func riskyRun(_ sent: @escaping @Sendable (ChangeRequest) -> Void) -> ChangeRun {
+        ChangeRun(
+            change: { request, changes throws(CommandError) in
+                if !request.isDryRun { sent(request) }
+                var answer = ChangeAnswer(objects: [], lines: [], index: nil, level: 8)
+                for change in changes {
+                    var object = ChangedObject(kind: "agency", code: change.code, effect: "updated", warnings: nil)
+                    if change.code == "a1400" { object.risks = ["it becomes a steward"] }
+                    answer.objects.append(object)
+                }
+                answer.held = request.isDryRun ? 1 : nil
+                answer.policyIndex = request.policyIndex.map { $0 + 10 } ?? 5
+                return answer
+            }, applyOne: { _ throws(CommandError) in throw .bug("unused") })
+    }
+
+    @Test func aConsentBindsEveryStepToTheCatalogueThatWasShown() async throws {
+        let sent = Mutex<[ChangeRequest]>([])
+        let all = ObjectChangeTests.agencies(1_500)
+        let run = riskyRun { request in sent.withLock { $0.append(request) } }
+        let plan = try await run.preview(all)
+        #expect(plan.risks.map(\.description) == ["agency a1400: it becomes a steward"])
+        #expect(await run.apply(all, as: plan).failure == nil)
+        let requests = sent.withLock { $0 }
+        #expect(requests.map(\.policyIndex) == [5, 15])
+        #expect(requests.map { $0.changes.compactMap(\.consent) } == [[], [["it becomes a steward"]]])
+    }
+
+    @Test(arguments: [
+        ("~ owner a→b", "SHOWS MORE", true), ("- field f", "LOSES DATA", true), ("- index (a) unique (a)", "", true),
+        ("~ f.sensitivity sensitive→personal", "", true), ("- keySensitivity internal", "", true),
+        ("~ class sharedByDefault→open", "", true), ("~ f.sensitivity public→personal", "", false),
+        ("- index (a)", "", false), ("+ field f", "", false), ("~ class open→sharedOnRequest", "", false),
+    ])
+    func linesStandForTheRisksThatOlderNodesDoNotName(change: String, effect: String, isRisk: Bool) {
+        let outcome = ChangeOutcome(
+            objects: [Self.object(["kind": "dataset", "code": "d", "effect": "updated"])],
+            lines: [ChangeLine(kind: "dataset", code: "d", change: change, effect: effect, detail: "")])
+        #expect(outcome.risks.isEmpty != isRisk)
+    }
+
     @Test func nodesOfTheFirstReleaseTakeOneAfterTheOther() async {
         let node = FakeNode(differing: [], refused: "a2", isOfFirstRelease: true)
         let outcome = await node.run.apply(ObjectChangeTests.agencies(4))

@@ -11,16 +11,20 @@ import Threads
 /// records that are there, before anything is decided.
 extension AdminService {
     /// What a request asks for, and what it would do as the catalogue is now.
-    private struct Plan {
+    struct Plan {
         /// The log index of the state that the plan was made from.
         var index = LogIndex(0)
+        var time: LogTime
+        /// The version of the catalogue in that state.
+        var policyIndex: LogIndex
         var level = Level.first
         var actor = PrincipalID(0)
         /// One step for each change that was asked for, in order.
         var steps: [Step] = []
         /// What the changes make of their objects, for the audit line.
         var terms: [Document] = []
-        /// The catalogue after the changes.
+        /// The catalogue before the changes, and after them.
+        var origin: Catalogue
         var outcome: Catalogue
 
         struct Step {
@@ -33,6 +37,10 @@ extension AdminService {
             var dataset: Dataset?
             /// The warnings of `UniqueIndexCheck`, a class that shows nothing, an approval, and values that stay.
             var warnings: [String] = []
+            /// The deleted fields for which some record has a value.
+            var valued: FieldMask = .none
+            /// What it does only with consent.
+            var risks: [String] = []
         }
     }
 
@@ -50,7 +58,7 @@ extension AdminService {
         guard request.isDryRun || request.held == nil else {
             throw Failure(.invalidRequest, path: "held", "only a dry run can continue another")
         }
-        let done = try await carryOut(changes, isDryRun: request.isDryRun, after: request.held, caller, terms: &terms)
+        let done = try await carryOut(changes, of: request, caller, terms: &terms)
         var answer = done.answer
         answer.held = request.held
         if request.isDryRun, request.holds { answer.held = try heldCatalogues.hold(done.outcome, for: .dryRun) }
@@ -64,7 +72,7 @@ extension AdminService {
         let change = try catalogueChange(request, path: "")
         let answer: ChangeAnswer
         do throws(Failure) {
-            answer = try await carryOut([change], isDryRun: false, caller, terms: &terms).answer
+            answer = try await carryOut([change], of: ChangeRequest(changes: [request]), caller, terms: &terms).answer
         } catch {
             var error = error
             // There is one change, which its caller did not number.
@@ -83,25 +91,29 @@ extension AdminService {
         return CatalogueChange(verb: verb, kind: try kind(request.kind), document: request.object)
     }
 
-    /// - Parameter held: names an earlier dry run, whose result is changed in place of the newest catalogue.
     private func carryOut(
-        _ changes: [CatalogueChange], isDryRun: Bool, after held: Int64? = nil, _ caller: AdminCaller,
-        terms: inout [Document]
+        _ changes: [CatalogueChange], of request: ChangeRequest, _ caller: AdminCaller, terms: inout [Document]
     ) async throws(Failure) -> (answer: ChangeAnswer, outcome: Catalogue) {
-        let stack = try stack()
+        let stack = try stack(), isDryRun = request.isDryRun
         try await barrier(stack, for: caller)
-        var plan = try plan(changes, isDryRun: isDryRun, after: held, caller, stack)
+        var plan = try plan(changes, isDryRun: isDryRun, after: request.held, caller, stack)
         try await ask(&plan, stack)
+        try findRisks(&plan, stack)
         var index: Int64?
         if !isDryRun {
+            try expectConsent(to: plan, in: request)
             terms = plan.terms
             index = try await propose(plan, stack)
             try await recheck(&plan, stack)
         }
-        return (answer(plan, index, stack, isDryRun: isDryRun), plan.outcome)
+        var answer = answer(plan, index, stack, isDryRun: isDryRun)
+        answer.policyIndex = index ?? Int64(plan.policyIndex.rawValue)
+        return (answer, plan.outcome)
     }
 
     /// Makes the changes on a copy of the catalogue.
+    ///
+    /// - Parameter held: names an earlier dry run, whose result is changed in place of the newest catalogue.
     private func plan(
         _ changes: [CatalogueChange], isDryRun: Bool, after held: Int64?, _ caller: AdminCaller,
         _ stack: any AdministeredStack
@@ -110,7 +122,9 @@ extension AdminService {
         // The right is checked again where the change is applied.
         let actor = try administrator(caller, newest).id
         let catalogue = try heldCatalogues.catalogue(held, for: .dryRun) ?? newest
-        var plan = Plan(index: state.position.index, level: catalogue.level, actor: actor, outcome: catalogue)
+        var plan = Plan(
+            index: state.position.index, time: state.time, policyIndex: newest.policyIndex, level: catalogue.level,
+            actor: actor, origin: catalogue, outcome: catalogue)
         var changed = catalogue
         changed.releaseIdentities(for: changes)
         for (position, change) in changes.enumerated() {
@@ -154,6 +168,10 @@ extension AdminService {
         }
         for position in plan.steps.indices {
             plan.steps[position].difference.nameStoppedWriters(from: catalogue, to: changed, at: state.time)
+            guard let code = plan.steps[position].dataset?.code else { continue }
+            do throws(CatalogueError) {
+                try changed.expectConditionFields(of: code, since: catalogue, at: state.time)
+            } catch { throw Self.refused(position, error.path, error.message) }
         }
         plan.outcome = changed
         return plan
@@ -200,7 +218,7 @@ extension AdminService {
             message: "\(name) still uses an older certificate, and would be cut off; copy the new one there")
     }
 
-    private static func refused(_ position: Int, _ path: String, _ text: String) -> Failure {
+    static func refused(_ position: Int, _ path: String, _ text: String) -> Failure {
         Failure(.refused, path: "changes[\(position)]" + (path.isEmpty ? "" : "." + path), text)
     }
 
@@ -218,6 +236,7 @@ extension AdminService {
                 switch question {
                 case let .hasValue(field):
                     guard let number = difference.removed.firstIndex(of: field) else { continue }
+                    plan.steps[position].valued.insert(field)
                     let lines = difference.lines.indices.filter { difference.lines[$0].effect == .losesData }
                     plan.steps[position].difference.lines[lines[number]].detail =
                         "\(Self.records(count)) \(count == 1 ? "has" : "have") a value"
@@ -323,6 +342,7 @@ extension AdminService {
                 ChangedObject(
                     kind: kind, code: code, effect: step.result.effect.rawValue,
                     warnings: warnings.isEmpty ? nil : warnings))
+            if !step.risks.isEmpty { objects[objects.count - 1].risks = step.risks }
             lines += step.difference.lines.map {
                 ChangeLine(
                     kind: kind, code: code, change: $0.change, effect: $0.effect.rawValue, detail: $0.detail,

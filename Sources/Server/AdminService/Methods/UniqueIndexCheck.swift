@@ -32,27 +32,14 @@ struct UniqueIndexCheck {
             if old.indexes.contains(where: { $0.isTwin(of: index) }) { continue }
             warnings.append("the replaced index \(new.text(of: index)) stays in force until its successor is built")
         }
-        for index in old.listedIndexes where index.uniqueColumns > 0 && index.uniqueFields.isSubset(of: new.schema.mask)
-        {
-            let isCovered: Bool = new.indexes.contains {
-                $0.isAsStrict(as: index) || !old.hasIndex($0.id) && $0.succeeds(index)
-            }
-            if isCovered { continue }
-            warnings.append("the index \(old.text(of: index)) is dropped, so \(new.code) accepts duplicates")
-        }
         for index in old.indexes where takesSteps && !new.hasIndex(index.id) && !isEnforced(index) {
-            guard index.uniqueFields.isSubset(of: new.schema.mask), pending.contains(where: { $0.succeeds(index) })
+            guard level.keepsReplacedIndexes, index.uniqueFields.isSubset(of: new.schema.mask),
+                pending.contains(where: { $0.succeeds(index) })
             else { continue }
-            let name: String = old.text(of: index)
-            guard !level.keepsReplacedIndexes else {
-                throw CatalogueError(
-                    path: "removed",
-                    message: "the index \(name) needs its fields until its successor is built; "
-                        + "replace the index first, and delete the field when kho index list no longer shows it")
-            }
-            warnings.append(
-                "below level 4 the index \(name) goes at once, so duplicates are accepted until its successor is built; "
-                    + "list both until then, or run kho cluster upgrade first")
+            throw CatalogueError(
+                path: "removed",
+                message: "the index \(old.text(of: index)) needs its fields until its successor is built; "
+                    + "replace the index first, and delete the field when kho index list no longer shows it")
         }
         return warnings
     }

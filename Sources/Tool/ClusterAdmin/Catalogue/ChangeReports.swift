@@ -120,16 +120,16 @@ extension ChangeOutcome {
 }
 
 extension ChangeOutcome {
-    /// Warns of objects that no node has compared.
+    /// Tells of objects that no node has compared.
     package func tellUncompared() {
         guard uncompared > 0 else { return }
         let count = ClusterStatus.counted(uncompared, "object")
-        StandardStreams.warn(
+        StandardStreams.doubt(
             "\(count) not compared, because too many before them differ; apply some of the files first")
     }
 
     /// Whether the cluster's level lets files give back what was taken.
-    private var forgetsWithdrawals: Bool { level.map { $0 < Level.three.rawValue } ?? false }
+    var forgetsWithdrawals: Bool { level.map { $0 < Level.three.rawValue } ?? false }
 
     /// Warns that a deletion does not last, where that is so.
     package func tellDeletionIsForgotten() {
@@ -141,21 +141,6 @@ extension ChangeOutcome {
             kho cluster upgrade
             """
         )
-    }
-
-    /// Warns of agreements to which `fields: "*"` gives further fields, where an unchanged file can do that.
-    package func tellWidened(by changes: [ObjectChange]) {
-        guard forgetsWithdrawals else { return }
-        let needed = Int(Level.three.rawValue)
-        let widened = Set(lines.filter { $0.change.hasPrefix("~ fields ") }.map(\.objectName))
-        for change in changes where change.document["fields"] == "*" && widened.contains(change.objectName) {
-            StandardStreams.warn(
-                """
-                agreement \(change.code): below level \(needed), "*" also grants fields that came later; \
-                list the fields, or kho cluster upgrade
-                """
-            )
-        }
     }
 }
 

@@ -24,6 +24,8 @@ package struct ChangeOutcome: Sendable {
     var uncompared = 0
     /// The cluster's level; nil if no node has said it.
     var level: Int64?
+    /// The version of the catalogue that the first answer names.
+    var policyIndex: Int64?
     /// Why the rest was not done.
     package var failure: CommandError?
 
@@ -66,15 +68,19 @@ package struct ChangeRun: Sendable {
 
     /// Carries the changes out: as one entry of the log, or as several if they are too many for one. Then only what
     /// differs is sent, and nothing if the nodes refuse something of what they could compare.
-    package func apply(_ changes: [ObjectChange]) async -> ChangeOutcome {
+    ///
+    /// - Parameter plan: their preview. Its risks have consent, as long as nobody else changes the catalogue.
+    package func apply(_ changes: [ObjectChange], as plan: ChangeOutcome? = nil) async -> ChangeOutcome {
         var outcome = ChangeOutcome()
         var rest = changes
+        for (position, object) in (plan?.objects ?? []).enumerated() { rest[position].consent = object.result.risks }
+        var policyIndex = plan?.risks.isEmpty == false ? plan?.policyIndex : nil
         var isSent = false
         do throws(CommandError) {
-            if changes.divided().count > 1 {
-                let preview = try await preview(changes)
+            if rest.divided().count > 1 {
+                let preview = if let plan { plan } else { try await self.preview(changes) }
                 outcome = preview.unchanged
-                rest = zip(changes, preview.objects).filter { $1.result.isChanged }.map(\.0)
+                rest = zip(rest, preview.objects).filter { $1.result.isChanged }.map(\.0)
                 rest += changes.suffix(preview.uncompared)
             }
             let parts = rest.divided()
@@ -83,7 +89,9 @@ package struct ChangeRun: Sendable {
             }
             for part in parts {
                 isSent = true
-                outcome.take(try await ask(Array(part), isDryRun: false), part)
+                let answer = try await ask(Array(part), isDryRun: false, at: policyIndex)
+                if policyIndex != nil { policyIndex = answer.policyIndex }
+                outcome.take(answer, part)
                 outcome.requests += 1
             }
         } catch {
@@ -101,11 +109,12 @@ package struct ChangeRun: Sendable {
     }
 
     private func ask(
-        _ changes: [ObjectChange], isDryRun: Bool, held: Int64? = nil, holds: Bool = false
+        _ changes: [ObjectChange], isDryRun: Bool, held: Int64? = nil, holds: Bool = false, at policyIndex: Int64? = nil
     ) async throws(CommandError) -> ChangeAnswer {
         var request = ChangeRequest(changes: changes.map(\.request), isDryRun: isDryRun)
         request.held = held
         request.holds = holds
+        request.policyIndex = policyIndex
         let answer = try await change(request, changes)
         guard held == nil || answer.held != nil else { throw .nodeChanged }
         guard answer.objects.count == changes.count else {
@@ -161,6 +170,7 @@ extension ChangeOutcome {
             objects.append(Object(result: object, row: row.with(place: change.place)))
         }
         level = answer.level
+        policyIndex = policyIndex ?? answer.policyIndex
         let names = Set(answer.objects.prefix(known).map(\.objectName))
         lines += answer.lines.filter { !names.contains($0.objectName) }
     }

@@ -18,6 +18,9 @@ package struct ObjectChange: Equatable, Sendable {
     package var place: String?
     /// Whether it must be in one request with the change before it.
     var joinsPrevious: Bool = false
+    /// As in `ApplyRequest`.
+    var consent: [String]?
+    package var isForced: Bool = false
 
     /// The code by which a node answers: `agency/system` for a principal.
     package var code: String {
@@ -31,7 +34,10 @@ package struct ObjectChange: Equatable, Sendable {
 
     /// The change as a node takes it.
     package var request: ApplyRequest {
-        ApplyRequest(kind: kind.name, verb: verb == .apply ? nil : verb.rawValue, object: document)
+        var request = ApplyRequest(
+            kind: kind.name, verb: verb == .apply ? nil : verb.rawValue, object: document, isForced: isForced)
+        request.consent = consent
+        return request
     }
 
     /// A change of the object with this code, which is `AGENCY/SYSTEM` for a principal.

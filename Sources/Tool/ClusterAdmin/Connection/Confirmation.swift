@@ -7,6 +7,11 @@ package enum Confirmation {
     /// Whether there is somebody to ask.
     package static var isPossible: Bool { isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1 }
 
+    /// Takes answers from the terminal from now on, for a command that has read its standard input to the end.
+    package static func listenToTerminal() {
+        if isatty(STDERR_FILENO) == 1 { dup2(open("/dev/tty", O_RDONLY | O_CLOEXEC), STDIN_FILENO) }
+    }
+
     /// Returns if a person at the terminal says yes.
     ///
     /// - Parameters:

@@ -16,6 +16,9 @@ struct ApplyCommand: AsyncParsableCommand {
             together, or none does; more than 1,000 objects or 1 MiB are applied in several steps. Objects and \
             settings that the files omit keep their values. A file can be applied again. kho diff previews the \
             changes.
+
+            A change that loses values, ends a unique index, or gives more than an agreement says needs consent. \
+            A terminal shows the plan and asks; without one, nothing is applied unless --yes is given.
             """)
     @OptionGroup var apply: ApplyOptions
     @OptionGroup var cluster: ClusterOptions
@@ -38,24 +41,15 @@ struct ObjectFileOptions: ParsableArguments {
         if let kind { try Self.check(objects, are: kind) }
         let changes = [ObjectChange](objects)
         try changes.expectEachOnce()
+        try? await changes.dropWithdrawn(heldBy: cluster.administration())
         return changes
     }
 
-    /// The same for this cluster. `kho dataset infer` writes `keyFrom` whatever its level is.
+    /// The same for this cluster.
     func changes(only kind: ObjectKind? = nil, for cluster: ClusterOptions) async throws(CommandError) -> [ObjectChange] {
         var changes = try self.changes(only: kind)
         if changes.mayMoveIdentitiesApart, let principals = try? await cluster.administration().list(ListRequest(kind: "principal")) {
             changes.joinMovingIdentities(among: principals)
-        }
-        try? await changes.dropWithdrawn(heldBy: cluster.administration())
-        let joined = changes.indices.filter { changes[$0].kind == .dataset && changes[$0].document["keyFrom"] != nil }
-        guard !joined.isEmpty, let node = try? await cluster.administration().call(.nodeStatus).identity,
-            node.level ?? 0 < Level.six.rawValue
-        else { return changes }
-        StandardStreams.warn(
-            "keyFrom is left out, since it needs level 6: import with --key-from, or run kho cluster upgrade and apply again")
-        for index in joined {
-            changes[index].document = .object((changes[index].document.members ?? []).filter { $0.name != "keyFrom" })
         }
         return changes
     }
@@ -73,18 +67,27 @@ struct ApplyOptions: ParsableArguments {
     @OptionGroup var files: ObjectFileOptions
     @Flag(help: "Show what would change, as kho diff does; apply nothing.")
     var dryRun = false
+    @Flag(help: "Skip the confirmation.")
+    var yes = false
 
     func run(only kind: ObjectKind?, _ cluster: ClusterOptions, _ output: OutputOptions) async throws {
-        let changes = try await files.changes(only: kind, for: cluster)
+        var changes = try await files.changes(only: kind, for: cluster)
         for warning in changes.exportWarnings { StandardStreams.warn(warning) }
         guard !dryRun else { return try await preview(changes, cluster, output) }
         let administration = try cluster.administration()
-        let outcome = await ChangeRun(administration).apply(changes)
+        let run = ChangeRun(administration)
+        var plan: ChangeOutcome?
+        if yes {
+            for position in changes.indices { changes[position].isForced = true }
+        } else {
+            if files.file.contains("-") { Confirmation.listenToTerminal() }
+            let example = await ExampleSharing.risks(of: changes, administration)
+            plan = try await run.agreedPlan(of: changes, besides: example)
+        }
+        let outcome = await run.apply(changes, as: plan)
         if outcome.failure == nil || outcome.changed > 0 { output.print(outcome) }
-        outcome.tellWidened(by: changes)
         outcome.tellBuilds()
         if let failure = outcome.failure { throw failure }
-        await ExampleSharing.warnOfAgreement(keptBy: changes, administration)
     }
 
     /// Is refused where applying would be. Only the files' syntax is checked where no cluster is configured, as in the
@@ -100,12 +103,11 @@ struct ApplyOptions: ParsableArguments {
             let isOlder = error.number == ErrorCode.unsupported.rawValue
             guard isOlder || settings.adminEndpoints == nil && settings.endpoints == nil else { throw error }
             let reason = isOlder ? CommandError.olderNodes("compare files with their catalogue").message : error.headline
-            StandardStreams.warn("only the syntax of the files was checked: \(reason)")
+            StandardStreams.doubt("only the syntax of the files was checked: \(reason)")
             return output.print(Self.unapplied(changes))
         }
         output.print(outcome, isDryRun: true)
-        outcome.tellWidened(by: changes)
-        await ExampleSharing.warnOfAgreement(keptBy: changes, administration)
+        outcome.tellRisks(of: changes, besides: await ExampleSharing.risks(of: changes, administration))
     }
 
     private static func unapplied(_ changes: [ObjectChange]) -> Report {

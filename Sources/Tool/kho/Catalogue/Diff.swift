@@ -34,7 +34,7 @@ struct DiffCommand: AsyncParsableCommand {
         if all { outcome.lines += try await WholeCatalogue(administration).lines(notNamedBy: changes) }
         // Last, or a long table would scroll it away.
         defer { outcome.tellUncompared() }
-        outcome.tellWidened(by: changes)
+        defer { outcome.tellRisks(of: changes) }
         // Without a difference a timer sends no mail.
         if outcome.differs {
             for text in outcome.warningsBesideLines { StandardStreams.warn(.relayed(text)) }
