@@ -99,7 +99,7 @@ extension ProcessTests {
             - {kind: data, code: ho, listed: true, keySensitivity: personal, about: {description: "Mô tả"}}
             - {kind: rules, code: tinh, notice: 7 working days}
             """
-        try kho("apply", "-f", file(objects))
+        try kho("apply", "--yes", "-f", file(objects))
         try cluster.commandWhenReady(["put", "ho", "1", "name=An", "commune=a", "capital=5"], as: "owner")
         try kho("put", "ho", "2", "name=Binh", "commune=b", "capital=6", as: "owner")
     }

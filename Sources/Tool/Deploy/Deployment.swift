@@ -1,7 +1,6 @@
 import ClusterAdmin
 import Console
 import Core
-import JSON
 import Localization
 
 /// `kho deploy`: makes the machines what the cluster's file says.
@@ -100,11 +99,7 @@ package struct Deployment {
         var commands = ["kho init --nodes " + voters.map(\.admin.description).joined(separator: ",")]
         commands += file.nodes.filter { !voters.contains($0) }.map { "kho member add --learner \($0.admin)" }
         let machines = file.nodes.map { Machine(node: $0, report: MachineReport("")) }
-        for request in try file.registrations(of: machines, secrets) {
-            let object = Document.object([.init("kind", .string(request.kind))] + (request.object.members ?? []))
-            let text = JSONWriter.indented(object).split(separator: "\n").map { String($0).trimmed }.joined()
-            commands.append("printf %s '\(text.replacing("'", with: "\\u0027"))' | kho apply -f -")
-        }
+        commands += try file.registrations(of: machines, secrets).map(\.command)
         return commands.map { $0 + context }
     }
 }

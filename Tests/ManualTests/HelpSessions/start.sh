@@ -61,7 +61,7 @@ keys:
     pem: |
 $(openssl pkey -in sign.key -pubout | sed 's/^/      /')
 END
-kho apply -f - <<END
+kho apply --yes -f - <<END
 - {kind: principal, agency: my-agency, code: bus, role: gateway}
 - {kind: principal, agency: other-agency, code: reader, steward: true}
 - {kind: dataset, code: shops, listed: true, about: {description: Hộ kinh doanh}}

@@ -41,7 +41,6 @@ struct ObjectFileOptions: ParsableArguments {
         if let kind { try Self.check(objects, are: kind) }
         let changes = [ObjectChange](objects)
         try changes.expectEachOnce()
-        try? await changes.dropWithdrawn(heldBy: cluster.administration())
         return changes
     }
 
@@ -51,6 +50,7 @@ struct ObjectFileOptions: ParsableArguments {
         if changes.mayMoveIdentitiesApart, let principals = try? await cluster.administration().list(ListRequest(kind: "principal")) {
             changes.joinMovingIdentities(among: principals)
         }
+        try? await changes.dropWithdrawn(heldBy: cluster.administration())
         return changes
     }
 
