@@ -34,7 +34,9 @@ package struct LogFolder: Sendable {
     }
 
     /// The day of the file's lines; nil if it has none that can be read.
-    func day(of file: LogFile) -> LocalDay? { (try? disk.firstTime(of: file, in: path)).map { LocalDay(at: $0) } }
+    package func day(of file: LogFile) -> LocalDay? {
+        (try? disk.firstTime(of: file, in: path)).map { LocalDay(at: $0) }
+    }
 
     /// Whether the file exists by now, in either form.
     func hasNow(_ file: LogFile) -> Bool {

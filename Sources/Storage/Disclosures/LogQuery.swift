@@ -84,6 +84,19 @@ struct LineMatcher {
                 && Self.mayFold(bytes)
     }
 
+    /// False if `isUnnamedRead` is, and much cheaper than parsing.
+    func mayBeUnnamedRead(_ bytes: UnsafeRawBufferPointer) -> Bool {
+        Self.readEvent.occursInOpening(of: bytes) && !Self.personsMember.occurs(in: bytes)
+    }
+
+    /// Whether the line shows records without their persons, and meets the rest of the query.
+    func isUnnamedRead(_ line: DisclosureLine) -> Bool {
+        line.event == .read && !line.isNotFound && line.persons.isEmpty && isSelected(line)
+            && line.keys.texts.contains { Self.has(keys, [$0], at: 0) }
+    }
+
+    private static let readEvent: BytePattern = BytePattern(Array(#""event":"read"#.utf8))
+    private static let personsMember: BytePattern = BytePattern(Array(#","persons":["#.utf8))
     private static let askedEvent: BytePattern = BytePattern(Array(#""event":"asked"#.utf8))
 
     /// Whether the text has `fold` or `word`, in either case.
@@ -96,13 +109,17 @@ struct LineMatcher {
         }
     }
 
+    /// Whether the line meets the parts of the query other than person and key.
+    private func isSelected(_ line: DisclosureLine) -> Bool {
+        query.days.contains(LocalDay(at: line.time)) && query.dataset.map({ $0 == line.dataset }) != false
+            && query.id.map({ $0 == line.id }) != false && isOfConsumer(line.principal)
+            && query.agreement.map((line.agreements + line.agreements.map(DisclosureLine.agreement(in:))).contains)
+                != false
+    }
+
     /// What is shown of the line; nil if it is not found.
     func row(of line: DisclosureLine) -> Document? {
-        guard line.event != .counts, line.event != .dropped, query.days.contains(LocalDay(at: line.time)),
-            query.dataset.map({ $0 == line.dataset }) != false, query.id.map({ $0 == line.id }) != false,
-            query.agreement.map((line.agreements + line.agreements.map(DisclosureLine.agreement(in:))).contains)
-                != false, isOfConsumer(line.principal)
-        else { return nil }
+        guard line.event != .counts, line.event != .dropped, isSelected(line) else { return nil }
         let (lineKeys, linePersons) = (line.keys.texts, line.persons.texts)
         var positions = Array(0..<max(lineKeys.count, linePersons.count))
         // The keys of a dataset that names no person may be people's numbers all the same.

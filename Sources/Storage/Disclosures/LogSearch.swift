@@ -17,6 +17,10 @@ package final class LogSearch: LogWalk {
     private var dropped: DroppedLines = DroppedLines()
     /// A line that was found, and the files that may withdraw it.
     private var candidate: (row: Document, id: UInt64, time: Int64, bytes: Int, files: [LogFile])?
+    /// The number of the person whose record a read has shown, if that is known although the line does not name it.
+    package var person: (_ key: String, _ line: DisclosureLine) -> String? = { _, _ in nil }
+    private let isForPerson: Bool
+    private var hasUnnamedReads: Bool = false
 
     private struct OpenLines {
         let file: LogFile
@@ -39,6 +43,7 @@ package final class LogSearch: LogWalk {
     ) {
         (self.folder, self.began, self.marked, self.copied) = (folder, began, marked ?? [:], copied)
         (matcher, days, waiting) = (LineMatcher(query, showsAll: showsAll), query.days, folder.files[...])
+        isForPerson = query.person != nil
         var missing: [LogFile] = []
         if let marked {
             let (logs, present) = (folder.logs, Set(folder.files.map(\.plain)))
@@ -131,13 +136,26 @@ package final class LogSearch: LogWalk {
             memcmp(base, Self.opening, Self.opening.count) == 0, bytes[bytes.count - 2] == UInt8(ascii: "}"),
             memchr(base, 0, bytes.count) == nil
         else { return false }
-        guard matcher.mayMatch(bytes) else { return true }
-        guard let line = DisclosureLine(parsing: [UInt8](bytes)) else { return false }
+        let mayBeUnnamed: Bool = isForPerson && matcher.mayBeUnnamedRead(bytes)
+        guard mayBeUnnamed || matcher.mayMatch(bytes) else { return true }
+        guard var line = DisclosureLine(parsing: [UInt8](bytes)) else { return false }
         guard !copied.logs.contains(file.log) || line.node == copied.node else { return true }
+        if mayBeUnnamed, matcher.isUnnamedRead(line) { name(&line) }
         if line.event != .searched || line.time < began, let row = matcher.row(of: line) {
             candidate = (row, line.id, line.time, bytes.count, [file] + waiting.prefix(1).filter { $0.log == file.log })
         }
         return true
+    }
+
+    /// Gives a read the persons of its records. One that stays unknown may be the person who is sought.
+    private func name(_ line: inout DisclosureLine) {
+        let keys: [String?] = line.keys.texts
+        let persons: [String?] = keys.map { $0.flatMap { person($0, line) } }
+        // The keys of a dataset that names no person may be people's numbers all the same.
+        line.persons = TextList(zip(persons, keys).map { $0 ?? $1 })
+        guard persons.contains(nil), !hasUnnamedReads else { return }
+        hasUnnamedReads = true
+        found.gaps.append("some reads name no person, since their dataset had no member person: search them by --key")
     }
 
     private func settleCandidate() {

@@ -22,6 +22,12 @@ extension AdminService {
             let search = LogSearch(
                 query, in: found.folder, showsAll: false, marked: found.marked, began: began,
                 keptFrom: found.expired.isEmpty ? nil : found.keptFrom, copied: (found.copied, runtime.identity.name))
+            search.person = { key, line in
+                try? stack.store.withReadView { view throws(StoreError) -> String? in
+                    guard let dataset = view.catalogue.dataset(code: line.dataset) else { return nil }
+                    return try view.personForLog(of: Array(key.utf8), in: dataset, unchangedSince: LogIndex(line.index))
+                }
+            }
             return DisclosureJob.Cursor(
                 search, logs: found.logs + found.expiredElsewhere,
                 known: found.gaps.filter { $0.hidesReads(on: query.days) })
