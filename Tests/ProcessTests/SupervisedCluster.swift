@@ -26,7 +26,8 @@ import TestSupport
         let address = folder + "/notify"
         socket = try NotifySocket(address)
         cluster.placement = { _ in .init(environment: ["NOTIFY_SOCKET": address]) }
-        try makeNodes(storage: 3, query: queryNodes, configuration: "\n[consensus]\ntick_milliseconds = 20\n")
+        let configuration = "\n[consensus]\ntick_milliseconds = 20\n[backup]\nrequired = false\n"
+        try makeNodes(storage: 3, query: queryNodes, configuration: configuration)
         try makeParties()
         try cluster.startAll()
         supervision = Task { @Processes [weak self] in

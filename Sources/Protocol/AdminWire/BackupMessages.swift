@@ -158,6 +158,10 @@ package struct BackupStatus: AdminObject {
     package var fingerprints: [String]?
     /// The path of its key file, if that is missing, unreadable or invalid.
     package var unreadableKey: String?
+    /// Whether its state has a record.
+    package var hasRecords: Bool = false
+    /// Whether its configuration says that the cluster needs no backup.
+    package var isWaived: Bool = false
 
     package init() {}
     package init(hasKey: Bool, ageSeconds: Int64?) {
@@ -169,5 +173,7 @@ package struct BackupStatus: AdminObject {
         coder.required("ageSeconds", &ageSeconds)
         coder.optional("fingerprints", &fingerprints)
         coder.optional("unreadableKey", &unreadableKey)
+        coder.flag("hasRecords", &hasRecords)
+        coder.flag("waived", &isWaived)
     }
 }

@@ -15,8 +15,7 @@ import Testing
             return .success(.object(status + (backups.map { [.init("backups", $0.document)] } ?? [])))
         }
         let check = ClusterStatusTests.look(statuses).backup
-        #expect(check.holds)
-        return (check.warns ? "warn: " : "") + check.finding
+        return (check.holds ? check.warns ? "warn: " : "" : "fail: ") + check.finding
     }
 
     @Test func theNewestOfAllNodesCounts() {
@@ -41,7 +40,7 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func aMissingBackupIsUnhealthyOnlyIfWarningsCount(isStrict: Bool) {
+    func anEmptyClusterWithoutBackupIsUnhealthyOnlyIfWarningsCount(isStrict: Bool) {
         let status = ClusterStatusTests.status("leader", applied: 184_211).members ?? []
         let look = ClusterStatusTests.look([.success(.object(status + [.init("backups", BackupStatus().document)]))])
         let body = look.healthReport(of: [look.leading, look.backup], isStrict: isStrict).body
@@ -62,6 +61,17 @@ import Testing
         let query = ClusterStatusTests.look([node(archives: false), node(archives: true)], learners: 1)
         #expect(second.backup.finding.hasSuffix("kho node backup s2 FILE"))
         #expect(query.backup.finding.hasSuffix("kho node backup s1 FILE"))
+    }
+
+    @Test func recordsWithoutABackupFailUnlessANodeWaivesIt() {
+        var (filled, waiving) = (BackupStatus(), BackupStatus())
+        filled.hasRecords = true
+        waiving.isWaived = true
+        #expect(check(filled, BackupStatus()).hasPrefix("fail: no node that answers has a backup key"))
+        #expect(check(filled, .init(hasKey: true, ageSeconds: nil)).hasPrefix("fail: no node that answers knows of"))
+        #expect(check(filled, .init(hasKey: true, ageSeconds: 1)).hasPrefix("the newest"))
+        #expect(check(filled, waiving) == "none is needed: [backup] required = false")
+        #expect(check(filled, nil).hasPrefix("fail: "))
     }
 
     @Test func aClusterWithoutBackupsIsWarned() {

@@ -106,7 +106,7 @@ extension AdminService {
             foundDigest: row.found.digest.description, damaged: Int64(row.damaged), content: row.content.description)
     }
 
-    private func records(_ stack: any AdministeredStack) throws(Failure) -> UInt64 {
+    func records(_ stack: any AdministeredStack) throws(Failure) -> UInt64 {
         try view(stack) { view throws(StoreError) in try view.figures().reduce(0) { $0 + $1.figures.records } }
     }
 }

@@ -104,8 +104,10 @@ extension AdminService {
     func backupStatus(_ stack: any AdministeredStack) async -> BackupStatus {
         let now = WallClock.now()
         let age: Int64? = stack.backups.newest(now: now).map { max(0, now - $0) / 1_000 }
-        guard let path = runtime.configuration.backupKey else { return BackupStatus(hasKey: false, ageSeconds: age) }
-        var status: BackupStatus = .init(hasKey: true, ageSeconds: age)
+        var status: BackupStatus = .init(hasKey: runtime.configuration.backupKey != nil, ageSeconds: age)
+        status.hasRecords = (try? records(stack)) != 0
+        status.isWaived = !runtime.configuration.requiresBackup
+        guard let path = runtime.configuration.backupKey else { return status }
         status.fingerprints = await Blocking.run { try? BackupKey(path: path).fingerprints }
         if status.fingerprints == nil { status.unreadableKey = path }
         return status

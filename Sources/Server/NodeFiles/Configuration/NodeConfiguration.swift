@@ -78,6 +78,8 @@ package struct NodeConfiguration: Equatable, Sendable {
     package var tls: Files
     /// The file of the key that backups of this node are sealed with; nil if it gives none.
     package var backupKey: String?
+    /// Whether health fails while the cluster has records and no backup.
+    package var requiresBackup: Bool = true
     /// Nil if the node does not archive.
     package var archive: ArchiveSettings?
     package var logLevel = LogLevel.info
@@ -107,7 +109,7 @@ extension NodeConfiguration {
         "storage.encryption", "storage.rewrite_days", "loops.clients", "loops.busy_poll_microseconds",
         "loops.slow_milliseconds",
         "consensus.tick_milliseconds", "consensus.election_ticks", "consensus.heartbeat_ticks",
-        "disclosures.folder", "disclosures.keep_days", "expand", "storage.require_volumes",
+        "disclosures.folder", "disclosures.keep_days", "expand", "storage.require_volumes", "backup.required",
     ] + ArchiveSettings.keys
 
     /// Loops for clients that can be configured. Those beyond `PeerLane.readsMax` have no lane of their own, and ask
@@ -150,6 +152,7 @@ extension NodeConfiguration {
         tls = Files(certificate: try reader.string("tls.certificate"), key: try reader.string("tls.key"), ca: try reader.string("tls.ca"))
         backupKey = try reader.optionalString("backup.key")
         try SystemdCredential.check(backupKey, of: "backup.key", in: file)
+        requiresBackup = try reader.boolean("backup.required") ?? true
         archive = try ArchiveSettings.read(from: file)
         disclosures.folder = try reader.optionalString("disclosures.folder") ?? DisclosureSettings.folder(beside: data)
         disclosures.keepDays = try reader.integer("disclosures.keep_days", in: 1...36_600) ?? disclosures.keepDays

@@ -1,3 +1,4 @@
+import AdminWire
 import Console
 import KhoClient
 
@@ -18,13 +19,16 @@ extension ClusterStatus {
         BackupKeyHealth(nodes.compactMap { node in node.replica?.backups.map { (node.name, $0) } }).warnings
     }
 
-    /// The age of the newest stored backup's data, by the clock of the node that made it. Never fails: the cluster
-    /// works without backups. Warnings of the key files come first.
+    /// The age of the newest stored backup's data, by the clock of the node that made it. Fails if there are records
+    /// and no backup, unless a node's configuration waives it. Warnings of the key files come first.
     var backup: Check {
         let keys: [String] = backupKeyWarnings
+        let all: [BackupStatus] = nodes.compactMap { $0.replica?.backups }
+        let isMissing: Bool = newestBackup == nil && !archiveHealth.hasBackup
+        let fails: Bool = isMissing && all.contains(where: \.hasRecords) && !all.contains(where: \.isWaived)
         func check(warns: Bool, _ finding: String) -> Check {
             let findings: String = (keys + [finding]).joined(separator: "; ")
-            return Check(name: "backup", holds: true, warns: warns || !keys.isEmpty, finding: findings)
+            return Check(name: "backup", holds: !fails, warns: !fails && (warns || !keys.isEmpty), finding: findings)
         }
         // An archive needs a backup beside its pieces, and a backup slows a query node's clients.
         let able = nodes.filter { $0.replica?.backups?.hasKey == true }
@@ -37,6 +41,7 @@ extension ClusterStatus {
             }
             return check(warns: true, "the newest is \(age) old: kho node backup \(keyed?.name ?? newest.name) FILE")
         }
+        if all.contains(where: \.isWaived) { return check(warns: false, "none is needed: [backup] required = false") }
         if let older = nodeSilentOnBackups {
             return check(warns: false, "unknown: \(older.name) runs an older release")
         }
