@@ -17,6 +17,9 @@ until_done() {
     done
 }
 
+# erase KEY: succeeds once the answer is complete. The first attempt may have erased the record already.
+erase() { owner delete people "$1" --erase --yes || owner delete people "$1" --erase --yes --if absent; }
+
 # follow HEADING [EDIT]: runs the shell blocks of that section of the manual's page, as sed changes them.
 follow() {
     awk -v heading="## $1" '/^## / { inside = $0 == heading } /^```/ { code = $0 == "```sh"; next } inside && code' \

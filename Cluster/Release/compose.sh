@@ -101,7 +101,7 @@ try_compose() {
     rm -r secrets && mv saved secrets
 
     say "a restoration of all volumes from the store keeps a later erasure"
-    until_done owner delete people erased --erase --yes
+    until_done erase erased
     store_logs
     key=$(cluster_id)
     expect docker compose down --volumes

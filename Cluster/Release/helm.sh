@@ -112,7 +112,7 @@ TEXT
     expect_no_mistake
 
     say "after the namespace and its volumes are deleted, a restoration from the store keeps a later erasure"
-    until_done owner delete people erased --erase --yes
+    until_done erase erased
     store_logs
     before=$(cluster_id)
     expect kubectl delete namespace kho

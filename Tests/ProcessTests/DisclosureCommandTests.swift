@@ -26,6 +26,9 @@ extension ProcessTests {
         fields: [{name: number, kind: string, sensitivity: personal}]
         """
 
+    /// The same, so that a person's answer covers it.
+    static let listedCitizens: String = citizens + "\nperson: number\nlisted: true\nabout: {contact: so@example.org}"
+
     @Test func disclosuresAreFoundCountedAndVerifiedAfterAFailoverAndARestoration() async throws {
         try await awayFromMidnight()
         let shown = try OwnCluster(name: "shown")
@@ -53,14 +56,20 @@ extension ProcessTests {
         func shell(_ script: String) throws -> String { try ChildProcess.run("/bin/sh", ["-c", script]).output }
         let year = String(CalendarDate(day: LocalDay(at: WallClock.now()).rawValue).text.prefix(4))
         func counted() async throws -> String {
-            let report = try await succeed("disclosure", "report", year, "--by", "consumer", "-o", "csv")
+            var report: String = ""
+            try await wait(for: "a report", seconds: 40, saying: { report }) {
+                let result = try cluster.run(["disclosure", "report", year, "--by", "consumer", "-o", "csv"])
+                report = result.output
+                // The restoration leaves a gap for good.
+                return result.status == 0 || result.status == 2 && !result.errors.contains("no mark yet")
+            }
             return String(report.split(whereSeparator: \.isNewline).last ?? "")
         }
         let query = try #require(cluster.queryNodes.first), first = try #require(cluster.storageNodes.first)
         try cluster.startAll()
         let voters = cluster.storageNodes.map(\.adminAddress).joined(separator: ",")
         _ = try await succeed("init", "--nodes", voters, "--query", query.adminAddress)
-        try Files.write(Self.citizens + "\nperson: number", to: shown.folder + "/citizens.yaml")
+        try Files.write(Self.listedCitizens, to: shown.folder + "/citizens.yaml")
         _ = try await succeed("apply", "-f", shown.folder + "/citizens.yaml")
         for place in 1...2 { _ = try await succeed("put", "dan", "KEY-\(place)", "number=NO-\(place)", as: "app") }
         _ = try await succeed("get", "dan", "KEY-1", as: "app")
@@ -81,7 +90,7 @@ extension ProcessTests {
         // A typing mistake does not look as if nobody had read.
         let mistyped = try cluster.run(["disclosure", "search", "--dataset", "dann", "--consumer", "so/ap"])
         #expect(mistyped.errors.contains(#"dann now; did you mean "dan"?"#))
-        #expect(mistyped.errors.contains("code so/ap now"))
+        #expect(mistyped.status == 2 && mistyped.errors.contains("code so/ap now"))
         #expect(try await succeed("disclosure", "search", "--person", " NO-2 ").contains("read"))
         let pasted = try cluster.run(["disclosure", "search", "--since", "2026-12-01T18:30:00.123Z"])
         #expect(pasted.errors.contains("--since is read as the moment 2026-12-02T00:00:00+07:00"), "\(pasted.errors)")
@@ -107,10 +116,12 @@ extension ProcessTests {
         _ = try await succeed("disclosure", "verify", "--files", copy)
         _ = try await succeed("disclosure", "search", "--person", "NO-9")
         let behind = try cluster.run(["disclosure", "verify", "--files", copy])
-        #expect(behind.status == 0 && behind.errors.contains("later marks not in it"), "\(behind.errors)")
-        #expect(try await succeed("disclosure", "search", "--files", copy).contains("KEY-2"))
-        let open = try json(try await succeed("disclosure", "search", "--files", copy, "-o", "json"))
-        #expect(open["warnings"]?.array?.first?["reason"]?.string?.hasPrefix("\(name) was still open") == true)
+        #expect(behind.status == 2 && behind.errors.contains("later marks not in it"), "\(behind.errors)")
+        _ = try shell("rm -f \(copy)/*.journal")
+        let open = try cluster.run(["disclosure", "search", "--files", copy, "-o", "json"])
+        #expect(open.status == 2 && open.output.contains("KEY-2"))
+        #expect(try json(open.output)["gaps"]?.array?.first?["reason"]?.string?.hasPrefix("\(name) was still") == true)
+        _ = try await succeed("disclosure", "search", "--files", copy, "--until", "2020-01-01")
         let foreign = shown.folder + "/foreign"
         _ = try shell("mkdir \(foreign) && cp \(copy)/\(name) \(foreign)/0000000000000001-000001.jsonl")
         let unmarked = try cluster.run(["disclosure", "verify", "--files", foreign])
@@ -141,9 +152,10 @@ extension ProcessTests {
         for node in [first, query] { FileAccess.removeTree(node.dataFolder) }
         try cluster.command(["node", "restore", backup, "--key", backupKey, "--config", first.configuration])
         for node in [first, query] { try cluster.start(node.name) }
-        _ = try await succeed("disclosure", "report", year)
+        _ = try await counted()
         let short = try cluster.run(["disclosure", "report", year, "-o", "json"])
         #expect([short.errors, short.output].allSatisfy { $0.contains("\(query.name) is not a member") }, "\(short)")
+        #expect(try short.status == 2 && json(short.output)["complete"] == false)
         // The caller says which former members were storage nodes, and marks with reads overrule it.
         let answer = ["disclosure", "search", "--person", "NO-2", "--for-person"]
         try await wait(for: "a search", seconds: 40, saying: { "" }) {

@@ -102,7 +102,7 @@ extension ProcessTests {
         try sites.start("n1", "n4")
         try await sites.until("agency list", at: "n1", status: 1, says: "this node is fenced by cluster")
         let backup = "node backup n1 \(sites.cluster.folder)/b.kho"
-        try await sites.until(backup, at: "n1", says: "its data is of")
+        try await sites.until(backup, at: "n1", status: 2, says: "its data is of")
 
         #expect(try sites.kho("cluster unfence", at: "n1").status == 64)
         try await sites.until("cluster unfence --yes", at: "n1")

@@ -60,11 +60,20 @@ extension ProcessTests {
                     try http.ask(target + "?erase=true", as: http.owner, ["If-Match": "*"], method: "DELETE").status
                         == status)
             }
-            #expect(try http.ask("/v1/batch", as: http.owner, method: "POST", body: batch).status == 200)
+            // A key without a record is refused, unless the request says that there is none.
+            for refusal in [
+                try http.ask(target + "?erase=true", as: http.owner, method: "DELETE"),
+                try http.ask("/v1/batch", as: http.owner, method: "POST", body: batch),
+            ] {
+                #expect(refusal.status == 404)
+                #expect(refusal.text.contains("nothing was erased"))
+            }
+            let earlier: String = batch.replacing("}]", with: #", "ifNoneMatch": "*"}]"#)
+            let absent: [String: String] = ["If-None-Match": "*"]
             // No node of this cluster archives.
             for wait in ["wait=0", "wait=25"] {
-                let one = try http.ask(target + "?erase=true&" + wait, as: http.owner, method: "DELETE")
-                let many = try http.ask("/v1/batch?" + wait, as: http.owner, method: "POST", body: batch)
+                let one = try http.ask(target + "?erase=true&" + wait, as: http.owner, absent, method: "DELETE")
+                let many = try http.ask("/v1/batch?" + wait, as: http.owner, method: "POST", body: earlier)
                 #expect(one["Kho-Archive"] == "unconfirmed")
                 #expect(many["Kho-Archive"] == "unconfirmed")
             }

@@ -66,7 +66,7 @@ extension ProcessTests {
         try await supervised.succeed(["node", "drain", first])
         let rest = try await Load(supervised)
         let kept = try await supervised.run(["node", "drain", last])
-        #expect(kept.status == 0 && kept.errors.contains("so \(last) keeps its clients"), "\(kept.errors)")
+        #expect(kept.status == 2 && kept.errors.contains("so \(last) keeps its clients"), "\(kept.errors)")
         await rest.end("the last node is drained")
         let health = try await supervised.run(["cluster", "health"]).output
         #expect(health.contains("query nodes: \(last)\n") && health.contains("of \(first), \(last)\n"), "\(health)")

@@ -143,7 +143,9 @@ extension ProcessTests {
         #expect(removed.status == 0 && removed.errors.contains("keep the audit files of n1"), "\(removed.errors)")
         #expect(removed.errors.contains("no later erasure reaches the data directory of n1"))
         members.cluster.kill("n1")
-        #expect(try await members.succeed(["audit", "-o", "json"]).contains("member.remove"))
+        try await Self.patience("the removal in the audit") {
+            try members.cluster.run(["audit", "-o", "json"]).output.contains("member.remove")
+        }
         #expect(try await members.voters() == ["n2", "n3", "n4"])
         try await Self.patience("another leader") {
             for name in ["n2", "n3", "n4"] where await members.status(name)?["raftRole"]?.string == "leader" { return true }

@@ -67,7 +67,8 @@ extension ProcessTests {
         let world = try await World.ready()
         let queries = world.cluster.queryNodes.map(\.name)
         let query = try #require(queries.last), drained = ["n1"] + queries
-        for node in drained { _ = try await world.succeed(["node", "drain", node]) }
+        for node in drained.dropLast() { _ = try await world.succeed(["node", "drain", node]) }
+        #expect(try await world.run(["node", "drain", query]).status == 2)
         for node in drained.dropLast() {
             let answer = try world.probe(node, "/readyz")
             #expect(answer.status == 503 && answer.text.hasPrefix("draining\n"))

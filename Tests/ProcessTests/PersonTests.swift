@@ -122,13 +122,13 @@ extension ProcessTests {
         try await small.succeed(["get", "dan", "K1", "--case", "SECRET-CASE"], as: "cong-an")
         let search = ["disclosure", "search", "--person", "N1", "--for-person"]
         let told = try cluster.run(search + ["-o", "json", "-f", folder + "/shown.html"])
-        #expect(told.status == 0 && told.errors.contains("dataset unlisted is not listed"), "\(told.errors)")
-        #expect(told.errors.contains("listed: true"))
+        #expect(told.status == 2 && told.errors.contains("dataset unlisted is not listed"), "\(told.errors)")
+        #expect(told.errors.contains("list the datasets"))
         let lines = try json(told)["lines"]?.array?.filter { $0["dataset"] == "Sổ dan" && $0["shown"] == true } ?? []
         #expect(Set(lines.map { $0["agency"]?.string }) == [nil, "Sở Một", "Văn phòng"])
         #expect(lines.allSatisfy { $0["fields"] == ["Số định danh", "Ghi chú"] })
         let shown = try Files.text(folder + "/shown.html")
-        #expect(shown.contains("another agency") && !shown.contains("incomplete"))
+        #expect(shown.contains("another agency") && shown.contains("(incomplete)"))
         #expect(!(shown + told.output).contains(/Công an|INQUIRY|SECRET|HS-118|unlisted|K1/))
         #expect(mode(folder + "/shown.html") == 0o600)
         #expect(try cluster.run(search + ["--consumer", "cong-an"]).status == 64)
@@ -162,6 +162,7 @@ extension ProcessTests {
         let figures = try cluster.run(sharing + ["-f", folder + "/sharing.html"])
         let warning = "the newest reads of \(query.name) may have no mark yet"
         #expect(try json(figures)["warnings"] == [.string(warning)] && figures.errors.contains(warning))
+        #expect(try figures.status == 2 && json(figures)["complete"] == false)
         let printed = try Files.text(folder + "/sharing.html")
         #expect(printed.contains("(incomplete)</h1>") && printed.contains("Reads may be missing: \(warning)."))
 

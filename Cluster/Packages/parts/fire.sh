@@ -52,7 +52,7 @@ said "q1 has its disclosure log back"
 check_load
 has_roles n1:voter n2:voter n3:voter n4:learner q1:query q2:query
 expect on n1 sh -c 'ls /var/lib/kho/data.*/identity'
-expect kho audit -o csv
+ends_with 2 kho audit -o csv
 said tt-2026-014
 leaves_alone 0 "on n1: delete it when the cluster is healthy" kho deploy
 query=${address[q1]} holds

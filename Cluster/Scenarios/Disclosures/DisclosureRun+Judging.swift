@@ -16,10 +16,12 @@ extension DisclosureRun {
         for year in Set([began, LocalDay(at: Self.now)].map { CalendarDate(day: $0.rawValue).text.prefix(4) }) {
             let command = ["disclosure", "report", String(year), "--by", "consumer,dataset", "-o", "json"]
             var result = CommandResult(status: 0, output: "", errors: "")
-            // It warns of a node that has not marked. Only the warning of a killed node's counts may stay.
-            try await stage.wait(for: "a report without other warnings", seconds: 60) {
+            // It is incomplete while a node has not marked. Only the gap in a killed node's counts may stay.
+            try await stage.wait(for: "a report without other gaps", seconds: 60) {
                 result = try await stage.kho(command)
-                guard result.status == 0 else { throw ScenarioFailure("kho disclosure report: \(result.errors)") }
+                guard [0, 2].contains(result.status) else {
+                    throw ScenarioFailure("kho disclosure report: \(result.errors)")
+                }
                 return result.errors.split(separator: "\n").allSatisfy { $0.contains("its last counts") }
             }
             for row in try JSONReader.document(Array(result.output.utf8), file: "report")["usage"]?.array ?? [] {

@@ -207,8 +207,10 @@ import Records
 
     private func erase(_ number: Int) async throws {
         try await writer.expect(records: [number: nil]) {
-            let key: String = Citizens.key(number)
-            return try await site.kho("delete \(Citizens.code) \(key) --erase --yes", as: "office", repeating: [2])
+            let command: String = "delete \(Citizens.code) \(Citizens.key(number)) --erase --yes"
+            if let answer = try? await site.kho(command, as: "office") { return answer }
+            // The record is erased, but its answer was incomplete or lost.
+            return try await site.kho(command + " --if absent", as: "office", repeating: [2])
         }
     }
 

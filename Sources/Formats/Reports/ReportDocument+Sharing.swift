@@ -71,7 +71,7 @@ extension ReportDocument {
         footnotes = method
         // The sums by owner, without the outcomes of proposals.
         totals = zip(sections[0].columns, sections[0].total ?? []).dropFirst().dropLast(3).map { ($0, $1) }
-        self = lacking((statistics.gaps ?? []).map { "Reads may be missing: \(Message.relayed($0))." })
+        self = lacking(Completeness(uncounted: (statistics.gaps ?? []).map(Message.relayed)))
     }
 
     private static func title(of period: String, in language: Language) -> Message {

@@ -20,6 +20,8 @@ package struct ReportDocument: Sendable {
     var totals: [(column: ReportColumn, cell: ReportCell)] = []
     /// How the figures were made: paragraphs after the last section, or in a workbook before the `notes`.
     var footnotes: [Message] = []
+    /// What the report lacks.
+    package private(set) var completeness: Completeness = Completeness()
 
     package init(title: Message, time: Int64, logIndex: UInt64?, notes: [Message] = [], sections: [ReportSection]) {
         self.title = title
@@ -30,10 +32,11 @@ package struct ReportDocument: Sendable {
     }
 
     /// The report with what it lacks among its notes. The title says so too, since each sheet of a workbook has that.
-    package func lacking(_ gaps: [Message]) -> ReportDocument {
-        guard !gaps.isEmpty else { return self }
+    package func lacking(_ part: Completeness) -> ReportDocument {
         var report = self
-        (report.title, report.notes) = ("\(title) (incomplete)", notes + gaps)
+        if completeness.isComplete, !part.isComplete { report.title = "\(title) (incomplete)" }
+        report.notes += part.reasons.filter { !completeness.reasons.contains($0) }
+        report.completeness.add(part)
         return report
     }
 

@@ -30,10 +30,10 @@ package struct ErasureAnswer {
     }
 
     /// Why the answer is incomplete, for the office.
-    package var causes: [Message] { nodeCauses + overdueCauses + archiveCauses }
+    private var causes: [Message] { nodeCauses + overdueCauses + archiveCauses }
 
     /// What the office can do about it.
-    package var remedy: Message {
+    private var remedy: Message {
         nodeCauses.isEmpty
             ? "check the rows archive and alarms of kho cluster health and repeat the command"
             : "ask an administrator to do what kho cluster health says, and to run kho node rewrite --all"
@@ -79,7 +79,7 @@ package struct ErasureAnswer {
         return ReportDocument(
             title: index == nil ? "Preview of an erasure" : "Erasure of a record", time: terms.time,
             logIndex: index?.rawValue, notes: notes, sections: sections
-        ).lacking(gaps)
+        ).lacking(Completeness(gaps, causes: causes, remedy: remedy))
     }
 
     /// The causes, for the person.
@@ -148,7 +148,7 @@ package struct ErasureAnswer {
             "dataset": .string(dataset.code), "key": .string(key), "case": .string(caseNumber),
             "erased": .bool(index != nil), "existed": .bool(existed),
             "index": index.map { .int(Int64(clamping: $0.rawValue)) } ?? .null,
-            "time": .string(TimestampText.write(terms.time)), "complete": .bool(causes.isEmpty),
+            "time": .string(TimestampText.write(terms.time)),
             "remains": .array(rows), "selectingFields": .array(terms.changeFields.map(Document.string)),
             "gone": .array(gone.map { .string($0.description) }),
             "limits": .array(limits.map { .string($0.description) }),

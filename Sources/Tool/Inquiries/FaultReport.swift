@@ -35,10 +35,14 @@ package struct FaultReport {
     /// A list that the caller does not see at all is not named to it, so this is always said.
     package static let scope: Message = "Codes are checked only where you may read the whole code list."
 
+    /// Why no fault could be found, if that is so.
+    package var advice: [Message] {
+        hasRules ? [] : ["No field that you may read is required or has a code list that you may read."]
+    }
+
     /// What the list leaves out.
-    package var gaps: [Message] {
+    var gaps: [Message] {
         var gaps: [Message] = []
-        if !hasRules { gaps.append("No field that you may read is required or has a code list that you may read.") }
         if !seesAll { gaps.append("Only the records and fields that you may see were checked.") }
         if !unchecked.isEmpty {
             gaps.append("The codes of these fields were not checked: \(unchecked.joined(separator: ", ")).")
@@ -52,14 +56,14 @@ package struct FaultReport {
     /// The report for people.
     package var document: ReportDocument {
         let (records, faults) = (HumanText.grouped(search.records), HumanText.grouped(search.faultCount))
-        let notes: [Message] = ["Records checked: \(records). Faults: \(faults).", Self.scope]
+        let notes: [Message] = ["Records checked: \(records). Faults: \(faults).", Self.scope] + advice
         let rows = search.faults.map { fault -> [ReportCell] in
             [.text(RecordRows.text(of: fault.key)), .text(name(of: fault)), .message(.word(fault.kind.words))]
         }
         return ReportDocument(
             title: "Faults in \(dataset.name) (\(dataset.code))", time: time, logIndex: index, notes: notes,
             sections: [ReportSection(title: "Faults", columns: ["key", "field", "fault"], rows: rows)]
-        ).lacking(gaps)
+        ).lacking(Completeness(gaps))
     }
 
     /// The report for programs.
@@ -74,7 +78,7 @@ package struct FaultReport {
             "dataset": .string(dataset.code), "time": .int(time), "index": index.map { Int64(clamping: $0) }.document,
             "records": .int(Int64(search.records)), "seesAll": .bool(seesAll), "unchecked": unchecked.document,
             "count": .int(Int64(search.faultCount)), "faults": .array(rows),
-            "warnings": gaps.map(\.description).document,
+            "warnings": (advice + gaps).map(\.description).document,
         ]
         return Report(
             schema: "kho.dataset.check/1", body: body, rows: "faults",

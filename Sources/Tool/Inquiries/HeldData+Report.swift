@@ -47,12 +47,6 @@ extension HeldData {
             "Person's number: \(person.text)", "Case number: \(caseNumber)",
             "This answer covers the datasets below. Data that is kept elsewhere is not in it.",
         ]
-        var gaps: [Message] = []
-        if sources.isEmpty { gaps.append("No dataset could be searched by a person's number.") }
-        if !sources.allSatisfy({ $0.gap == nil }) {
-            gaps.append("Not every dataset below was searched in full. Ask the owners of those for the rest.")
-        }
-        if !doubtful.isEmpty { gaps.append("Some datasets outside the published catalogue could not be searched.") }
         let rows = (sources + withoutPerson).map { source -> [ReportCell] in
             [
                 .text(source.name), .text(source.ownerName), source.contact.map(ReportCell.text) ?? .empty,
@@ -66,14 +60,14 @@ extension HeldData {
         return ReportDocument(
             title: "Data held on a person", time: time, logIndex: nil, notes: notes,
             sections: [summary] + sources.compactMap(\.section)
-        ).lacking(gaps)
+        ).lacking(completeness)
     }
 
     /// The answer for programs. CSV has the datasets without their records.
     package func report(as format: OutputFormat = .json) -> Report {
         let rows: [Source] = format == .csv ? sources + withoutPerson : sources
         let body: Document = [
-            "person": .string(person.text), "case": .string(caseNumber), "complete": .bool(isComplete),
+            "person": .string(person.text), "case": .string(caseNumber),
             "datasets": .array(rows.map(\.document)), "doubtful": .array(doubtful.map(Document.string)),
             UnsearchedDataset.memberName: .array(withoutPerson.map(\.document)),
         ]
@@ -85,10 +79,20 @@ extension HeldData {
     /// Whether something was searched, and nothing found.
     package var isUnmatched: Bool { sources.contains { $0.found == 0 } && sources.allSatisfy(\.records.isEmpty) }
 
-    /// The command's error if the answer is incomplete.
-    package var failure: CommandError? {
-        guard !isComplete else { return nil }
-        var details = sources.compactMap { source -> Message? in
+    /// The datasets that may hold something on the person.
+    private var candidates: [Source] {
+        sources + withoutPerson.filter { $0.description?.summary?.figures?.records != 0 }
+    }
+
+    /// What the answer lacks. Only the office is told the codes of unlisted datasets and the nodes' errors.
+    var completeness: Completeness {
+        var gaps: [Message] = []
+        if sources.isEmpty { gaps.append("No dataset could be searched by a person's number.") }
+        if candidates.contains(where: { $0.gap != nil }) {
+            gaps.append("Not every dataset below was searched in full. Ask the owners of those for the rest.")
+        }
+        if !doubtful.isEmpty { gaps.append("Some datasets outside the published catalogue could not be searched.") }
+        var details = candidates.compactMap { source -> Message? in
             if case .failed(_, let reason) = source.gap { return "\(source.code): \(reason)" }
             if source.gap == .paused, let pause = source.description?.summary?.pause, pause.hasBegun {
                 return "\(source.code): its sharing is paused until \(TimestampText.write(pause.until))"
@@ -97,12 +101,12 @@ extension HeldData {
         }
         details += doubtful.map { "\($0): it is not listed and not shown in full, so it may have data on persons" }
         if sources.isEmpty { details.append("no listed or visible dataset has the member person") }
-        return .checkFailed("the answer is incomplete", details: details, remedy: remedy)
+        return Completeness(gaps, causes: details, remedy: remedy)
     }
 
     /// A read that failed comes first: only its repetition shows what is left for the owners.
     private var remedy: Message {
-        let gaps = sources.compactMap(\.gap)
+        let gaps = candidates.compactMap(\.gap)
         if gaps.contains(where: \.isAccident) { return "remove the cause, then repeat the command" }
         let passes = doubtful.isEmpty && !gaps.isEmpty && gaps.allSatisfy { $0 == .paused || $0 == .dailyLimit }
         return passes

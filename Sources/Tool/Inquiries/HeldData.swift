@@ -62,11 +62,6 @@ package struct HeldData {
     /// Datasets with personal data that no office can search by a number, ordered by code.
     let withoutPerson: [Source]
 
-    /// The codes of `withoutPerson`.
-    package var unsearchedCodes: [String] { withoutPerson.map(\.code) }
-
-    var isComplete: Bool { !sources.isEmpty && doubtful.isEmpty && sources.allSatisfy { $0.gap == nil } }
-
     /// Finds the datasets to read, and the gaps that follow from the rights alone.
     ///
     /// - Parameters:

@@ -33,13 +33,15 @@ package struct ShownData {
     private var names: [String: String] = [:]
     private var found: Set<Entry> = []
     /// Lines that stay out of the answer, counted by the codes of their unlisted or deleted datasets.
-    package private(set) var unlisted: [String: Int] = [:]
+    private(set) var unlisted: [String: Int] = [:]
     /// The same of lines from before the day on which their listed dataset was entered. A line has only the code, which
     /// a deleted dataset had then.
-    package private(set) var earlier: [String: Int] = [:]
+    private(set) var earlier: [String: Int] = [:]
     private var entered: [String: CalendarDate] = [:]
     /// The datasets whose reads no number finds. The person is told only of the listed ones.
     package let withoutPerson: [UnsearchedDataset]
+    /// The codes of the unlisted datasets with `person`. The nodes find the reads of those without.
+    private let uncovered: [String]
 
     private var listedWithoutPerson: [UnsearchedDataset] { withoutPerson.filter { datasets[$0.code] != nil } }
 
@@ -50,6 +52,8 @@ package struct ShownData {
     ) {
         self.person = person
         withoutPerson = UnsearchedDataset.all(among: datasets)
+        uncovered = datasets.filter { $0["listed"] != true && $0["person"]?.string != nil }
+            .compactMap { $0["code"]?.string }
         for dataset in datasets where dataset["listed"] == true {
             self.datasets[dataset["code"]?.string ?? ""] = dataset
         }
@@ -101,6 +105,9 @@ package struct ShownData {
         found.map { ($0.order + [$0.isShown ? "1" : "0"], $0) }.sorted { $0.0.lexicographicallyPrecedes($1.0) }.map(\.1)
     }
 
+    /// Whether no line has the number.
+    package var isUnmatched: Bool { found.isEmpty && unlisted.isEmpty && earlier.isEmpty }
+
     /// The answer to the person.
     ///
     /// - Parameters:
@@ -108,9 +115,10 @@ package struct ShownData {
     ///   - unsearched: the nodes whose logs were not searched in full.
     ///   - losses: the days for which lines may be lost, as sentences.
     ///   - isOfCopy: only a copy of one node's log was searched.
+    ///   - search: what the search lacks, for the administrator.
     package func document(
         period: (since: CalendarDate?, until: CalendarDate?), unsearched: [String], losses: [String] = [],
-        isOfCopy: Bool, at time: Int64
+        isOfCopy: Bool, search: Completeness = Completeness(), at time: Int64
     ) -> ReportDocument {
         var notes: [Message] = ["Person's number: \(person.text)"]
         if let day = period.since { notes.append("Reads before \(day.text) are left out.") }
@@ -137,18 +145,28 @@ package struct ShownData {
         }
         gaps += losses.map { "Reads may be missing: \(Message.relayed($0))." }
         if isOfCopy { gaps.append("Only a copy of one node's log was searched, so reads may be missing.") }
+        // Unlisted datasets count whether or not they have lines, so that the title does not tell of those.
+        let omitted: [String] = Set(uncovered + unlisted.keys + earlier.keys).sorted()
+        if !omitted.isEmpty { gaps.append("Some datasets outside the published catalogue could not be searched.") }
+        let causes: [Message] = omitted.map { code in
+            let count: Int = unlisted[code] ?? earlier[code] ?? 0
+            return earlier[code] == nil
+                ? "dataset \(code) is not listed; lines that are left out of the answer: \(count)"
+                : "an earlier dataset had the code \(code); lines that are left out of the answer: \(count)"
+        }
+        let remedy: Message = "kho disclosure search --person \(shell: person.text), or list the datasets"
         return ReportDocument(
             title: "Who was shown a person's data", time: time, logIndex: nil, notes: notes,
             sections: [
                 section("Data that was shown", isShown: true), section("Searches and counts", isShown: false),
             ]
-        ).lacking(gaps)
+        ).lacking(Completeness(gaps, causes: search.causes + causes, remedy: search.remedy ?? remedy))
     }
 
     /// The answer for programs.
     package func report(gaps: [LogGap]) -> Report {
         // Who recorded a loss, and why, is not for the person.
-        let gaps: [LogGap] = gaps.map { LogGap(node: $0.node, reason: $0.reason) }
+        let gaps: [LogGap] = gaps.map(\.plain)
         let members: [Document.Member] = [
             .init("person", .string(person.text)), .init("lines", .array(entries.map(\.document))),
             UnsearchedDataset.member(listedWithoutPerson),

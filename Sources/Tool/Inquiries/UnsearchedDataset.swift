@@ -30,14 +30,11 @@ package struct UnsearchedDataset: Equatable, Sendable {
 
     static let memberName: String = "withoutPerson"
 
-    /// Names them on the standard error; nil says that they are not known.
-    package static func warn(of codes: [String]?) {
-        guard let codes else {
-            return StandardStreams.warn("the catalogue was not read, so datasets without person cannot be named")
-        }
-        guard !codes.isEmpty else { return }
-        let list: String = codes.joined(separator: ", ")
-        StandardStreams.warn("these datasets have personal data but no member person, and were not searched: \(list)")
+    /// Names them on the standard error. Whether their reads leave an answer incomplete is for the nodes to say.
+    package static func advise(on datasets: [UnsearchedDataset]) {
+        guard !datasets.isEmpty else { return }
+        let list: String = datasets.map(\.code).joined(separator: ", ")
+        StandardStreams.warn("these datasets have personal data but no member person: \(list)")
         StandardStreams.note("ask their owners; person: FIELD in a dataset's file names the field with the number")
     }
 }

@@ -9,8 +9,9 @@ enum Ending {
     static func end(with error: any Error) -> Never {
         let (output, errors, status) = ending(of: error)
         if !output.isEmpty { StandardStreams.write(output + "\n") }
+        CommandResult.tell()
         if !errors.isEmpty { StandardStreams.writeError(asItIs: errors + "\n") }
-        exit(status)
+        exit(CommandResult.status(status))
     }
 
     /// What is printed to the standard output and to the standard error, and the status. `words`: the command line that the error is of.

@@ -65,8 +65,8 @@ import Testing
     @Test func whatAReportLacksIsInItsFileAndOnEachSheet() throws {
         let vietnamese = Localization(.vietnamese)
         let whole = reports(saying: "x", in: .vietnamese, isPublished: false)[2]
-        #expect(whole.lacking([]).page(in: vietnamese).text == whole.page(in: vietnamese).text)
-        let report = whole.lacking([.verbatim("q1?")])
+        #expect(whole.lacking(Completeness()).page(in: vietnamese).text == whole.page(in: vietnamese).text)
+        let report = whole.lacking(Completeness([.verbatim("q1?")])).lacking(Completeness([.verbatim("q1?")]))
         let title = "Thống kê chia sẻ dữ liệu tháng 11/2026 (chưa đầy đủ)"
         #expect(["<h1>\(title)</h1>", "<p>q1?</p>"].allSatisfy(report.page(in: vietnamese).text.contains))
         let sheets = try WorkbookReader(try report.workbook(in: vietnamese)).sheets

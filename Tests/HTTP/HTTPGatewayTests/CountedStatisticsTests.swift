@@ -34,7 +34,10 @@ import Testing
         for steward in ["owner", "tax"] {
             let byCommand = try province.json("disclosure", "report", month, as: steward)
             let answer = try await province.fetch("/v1/usage?month=\(month)", as: province.served.token(of: steward))
+            #expect(answer.status == 203)
             for report in [byCommand, try JSONReader.document(answer.body, file: "usage")] {
+                // A steward cannot have the nodes report their last reads.
+                #expect(report["complete"] == false)
                 let own = logged.filter { $0.owner == steward }
                 #expect(sums(rows(report, "usage").map(use)) == sums(own))
             }

@@ -74,7 +74,7 @@ import Testing
         let month = String(CalendarDate(day: LocalDay(at: WallClock.now()).rawValue).text.prefix(7))
         let sharing = try json("report", "sharing", month)
         #expect(try sharing["marks"] == json("disclosure", "marks", month)["sha256"] && sharing["closed"] == false)
-        let own = try json("disclosure", "report", month, as: "desk")["usage"]?.array ?? []
+        let own = try json("disclosure", "report", month, as: "desk", status: 2)["usage"]?.array ?? []
         #expect(own.map { $0["dataset"] } == ["firms"])
         #expect(sharing["owners"]?.array?.last?["requests"] == own.first?["requests"])
         #expect(sharing["warnings"] == [])

@@ -40,7 +40,7 @@ import Testing
         let trail = AuditTrail(parts: [
             .init(node: "n1", acts: [act("a", at: 1)]), .init(node: "n2", failure: "no answer"),
         ])
-        #expect(trail.report.body["complete"] == false)
+        #expect(trail.report.completeness?.reasons.map(\.description) == ["acts of n2 may be missing: no answer"])
         #expect(trail.report.body["gaps"] == [["node": "n2", "reason": "no answer"]])
     }
 

@@ -118,7 +118,7 @@ import Testing
         #expect(try lockouts(renewal, look([(both, old), ([old], old)], caller: both)) == (["s2 does not"], 0))
         #expect(try lockouts(renewal, look([(both, old)], caller: [old])) == (["your ca.crt lacks"], 0))
         #expect(try lockouts(.renew(by: new, includesNodes: false), look([(both, old)], caller: [old])) == ([], 0))
-        #expect(try lockouts(renewal, look([(both, old), nil], caller: both)) == ([], 1))
+        #expect(try lockouts(renewal, look([(both, old), nil], caller: both)) == (["s2 did not"], 0))
     }
 
     @Test func theOldAuthorityStaysWhileSomebodyNeedsIt() throws {

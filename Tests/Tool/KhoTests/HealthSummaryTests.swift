@@ -70,10 +70,12 @@ import Testing
         #expect(found.hasPrefix("warn: no copy on another disk is known; "))
     }
 
-    @Test func aSilentNodeMayKnowMore() {
-        #expect(look(down: 1).restorable.verdict == .warn)
-        #expect(look(first: backedUp(hours: 2), down: 1).restorable.verdict == .warn)
-        #expect(look(first: archiving { _ in }, down: 1).restorable.verdict == .yes)
+    @Test func aSilentNodeImprovesNoAnswer() {
+        #expect(look(down: 1).restorable.verdict == .no)
+        #expect(look(first: backedUp(hours: 2), down: 1).restorable.verdict == .unclear)
+        #expect(line(look(first: archiving { _ in }, down: 1).restorable) == "unclear: s2 does not answer")
+        #expect(look(down: 1).accountable.verdict == .unclear)
+        #expect(look(down: 1).healthReport(of: []).completeness?.isComplete == false)
         #expect(look(query: archiving { _ in }).restorable.verdict == .warn)
     }
 

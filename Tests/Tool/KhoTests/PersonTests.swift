@@ -41,18 +41,18 @@ import Testing
 
     @Test func anAnswerOfNoDatasetIsIncomplete() throws {
         let none = try held([dataset("codes", namesPerson: false)])
-        #expect(none.sources.isEmpty && none.failure?.status == .checkFailed)
+        #expect(none.sources.isEmpty && !none.completeness.isComplete)
         #expect(none.document(at: 0).text(in: english).contains("No dataset could be searched"))
-        #expect(try held([dataset("codes", namesPerson: false), dataset("people")]).failure == nil)
+        #expect(try held([dataset("people")]).completeness.isComplete)
     }
 
     @Test func anUnlistedDatasetThatMayHideItsPersonIsNamedToTheOfficeAlone() throws {
         let visible = [dataset("people"), dataset("secret", namesPerson: false, isWhole: false)]
         let doubted = try held(visible)
-        #expect(doubted.failure?.description.contains("secret") == true)
+        #expect(doubted.completeness.causes.contains { $0.description.contains("secret") })
         let text = doubted.document(at: 0).text(in: english)
         #expect(text.contains("(incomplete)") && !text.contains("secret"))
-        #expect(try held(visible, listed: [["code": "secret"]]).isComplete)
+        #expect(try held(visible, listed: [["code": "secret"]]).completeness.isComplete)
     }
 
     private static let catalogue: [Document] = [
@@ -63,7 +63,8 @@ import Testing
 
     @Test func datasetsWithoutPersonAreNamedInEveryForm() throws {
         let data: HeldData = try held([dataset("people"), dataset("own", namesPerson: false)], listed: Self.catalogue)
-        #expect(data.unsearchedCodes == ["ill", "keyed", "own"])
+        #expect(data.withoutPerson.map(\.code) == ["ill", "keyed", "own"])
+        #expect(data.completeness.causes.count == 3)
         let forms: [String] = [OutputFormat.json, .yaml, .csv].map { data.report(as: $0).rendered($0) }
         for text in forms + [data.document(at: 0).text(in: english)] {
             #expect(["Bệnh", "Name of own", "Chợ"].map { text.contains($0) } == [true, true, false])
@@ -73,7 +74,7 @@ import Testing
     @Test(arguments: [false, true]) func aPersonalKeyIsEnoughToNameAnUnlistedDataset(_ isPersonal: Bool) throws {
         var cards: DatasetDescription = dataset("cards", namesPerson: false)
         (cards.schema, cards.hasPersonalKey) = (Schema(version: 1, fields: []), isPersonal)
-        #expect(try held([cards]).unsearchedCodes == (isPersonal ? ["cards"] : []))
+        #expect(try held([cards]).withoutPerson.map(\.code) == (isPersonal ? ["cards"] : []))
     }
 
     @Test func aPersonIsToldOfListedDatasetsWithoutPerson() throws {
@@ -114,15 +115,15 @@ import Testing
         var data = try held([dataset("closed"), dataset("people")])
         data.sources[0].gap = .noRight
         data.sources[1].gap = HeldData.Gap(.node(WireError(.unavailable, detail: reason)))
-        #expect(data.failure?.details.last?.description == "people: " + reason)
-        #expect(data.failure?.remedy?.description == "remove the cause, then repeat the command")
+        #expect(data.completeness.causes.last?.description == "people: " + reason)
+        #expect(data.completeness.remedy?.description == "remove the cause, then repeat the command")
     }
 
     @Test(arguments: [(HeldData.Gap.paused, true), (.dailyLimit, true), (.noRight, false)])
     func aGapThatPassesIsToBeWaitedOut(_ gap: HeldData.Gap, _ passes: Bool) throws {
         var data = try held([dataset("people")])
         data.sources[0].gap = gap
-        #expect(data.failure?.remedy?.description.hasPrefix("repeat the command") == passes && !data.isUnmatched)
+        #expect(data.completeness.remedy?.description.hasPrefix("repeat the command") == passes && !data.isUnmatched)
     }
 
     @Test func aFieldThatTheOfficeMayOnlyWriteIsNotShownAsEmpty() throws {
@@ -150,20 +151,22 @@ import Testing
         return shown
     }
 
-    /// A line of an unlisted or deleted dataset, and of one that had the listed one's code before.
-    @Test(arguments: [("secret", "2026-12-01"), ("people", "2026-10-01")])
-    func theAnswerSaysWhatItLeavesOutAndNotWhetherThereIsAny(_ code: String, _ day: String) throws {
+    /// The lines are of an unlisted dataset, a deleted one, and one that had the listed one's code before.
+    @Test(arguments: [("secret", "2026-12-01"), ("gone", "2026-12-01"), ("people", "2026-10-01")], [false, true])
+    func anAnswerThatLeavesLinesOutIsIncomplete(_ line: (code: String, day: String), hasUnlisted: Bool) throws {
+        let unlisted: [Document] = hasUnlisted ? [["code": "secret", "person": "key"]] : []
         var shown = ShownData(
-            person: try PersonNumber("1"), datasets: [["code": "people", "name": "Dân", "listed": true]], agencies: [],
-            principals: [], rules: [], listed: [["code": "people", "entered": "2026-11-01"]])
+            person: try PersonNumber("1"), datasets: [["code": "people", "name": "Dân", "listed": true]] + unlisted,
+            agencies: [], principals: [], rules: [], listed: [["code": "people", "entered": "2026-11-01"]])
         let empty = shown.document(period: (nil, nil), unsearched: [], isOfCopy: false, at: 0)
-        let row: Document = ["time": .string(day + "T01:00:00.000Z"), "event": "asked", "dataset": .string(code)]
-        shown.take([row])
-        let text: String = shown.document(period: (nil, nil), unsearched: [], isOfCopy: false, at: 0).text(in: english)
-        #expect(shown.unlisted.count + shown.earlier.count == 1)
-        #expect(text == empty.text(in: english))
-        #expect(text.contains("if they matched nobody"))
-        #expect(text.contains("outside the published catalogue are left out"))
+        shown.take([["time": .string(line.day + "T01:00:00.000Z"), "event": "asked", "dataset": .string(line.code)]])
+        let answer = shown.document(period: (nil, nil), unsearched: [], isOfCopy: false, at: 0)
+        #expect(answer.completeness.causes.contains { $0.description.contains(line.code) })
+        #expect(!answer.text(in: english).contains(line.code))
+        #expect(empty.completeness.isComplete == !hasUnlisted)
+        // The person cannot tell whether an unlisted dataset has lines.
+        #expect((answer.text(in: english) == empty.text(in: english)) == hasUnlisted)
+        #expect(answer.text(in: english).contains("if they matched nobody"))
         #expect(empty.sections.map(\.notes.count) == [1, 1])
     }
 

@@ -61,7 +61,6 @@ import Testing
         (rescan(digest: "cc", damaged: 2), "n3  units: 2 records do not fit the checksum"),
         (rescan(found: 2, digest: "cc"), "n3  units: 2 records are stored where 3 were written"),
         (rescan(digest: "cc"), "n3  units: the stored records are not those that were written"),
-        (["number": 1, "state": "failed", "reason": "the disk is gone"], "n3  the disk is gone"),
     ]
 
     @Test(arguments: damages)
@@ -72,11 +71,20 @@ import Testing
         #expect(report.report.heading == "3 nodes compared at log index 7; stored records undamaged on 2 of them")
     }
 
-    @Test func aNodeThatDoesNotAnswerIsNotSound() {
-        let report = Self.report(["aa", "aa"], [Self.rescan(), nil])
-        #expect(report.findings == ["n2  it did not answer"])
-        #expect(report.verdict == "not every node answers")
-        #expect(report.report.body["rescans"]?.array?[1]["state"] == "silent")
+    static let silences: [(answer: Document?, finding: String)] = [
+        (nil, "n2  it did not answer"),
+        (["number": 1, "state": "running", "examined": 40, "total": 100], "n2  its rescan has not ended"),
+        (["number": 1, "state": "failed", "reason": "the node is stopping"], "n2  the node is stopping"),
+        (["number": 0, "state": "idle"], "n2  its rescan has not ended"),
+    ]
+
+    @Test(arguments: silences)
+    func aNodeWithoutAResultIsNeitherSoundNorDamaged(_ answer: Document?, finding: String) {
+        let report = Self.report(["aa", "aa"], [Self.rescan(), answer])
+        #expect(report.findings == [finding])
+        #expect(report.verdict == "not every node answers with a finished rescan")
+        #expect(report.report.completeness?.isComplete == false)
+        #expect(report.report.body["rescans"]?.array?[1]["state"] == answer?["state"] ?? "silent")
     }
 
     @Test func theRoundWaitsForWhoIsStillReading() {

@@ -2,6 +2,7 @@ import Core
 import JSON
 import NIOCore
 import NIOHTTP1
+import Reports
 
 /// An answer, whole or to be streamed.
 package struct WebResponse: Sendable {
@@ -50,6 +51,13 @@ package struct WebResponse: Sendable {
         status = .ok
         headers = [("Content-Type", type)].reduce(into: HTTPHeaders()) { $0.add(name: $1.0, value: $1.1) }
         body = .stream(stream)
+    }
+
+    /// The answer to a read, which has the status 203 if it is incomplete. Browsers still show and save its body.
+    package func stating(_ completeness: Completeness) -> WebResponse {
+        var response = self
+        if !completeness.isComplete { response.status = .nonAuthoritativeInformation }
+        return response
     }
 
     /// The answer with this id of the disclosure log in its head and its note; 0 changes nothing.

@@ -2,6 +2,7 @@ import AdminWire
 import Core
 import KhoClient
 import NIOCore
+import Reports
 import Synchronization
 import Wire
 
@@ -13,6 +14,8 @@ final class OpenDataCopy: Sendable {
     let takenAt = MonotonicTime.now()
     /// The rendered pages by path. The datasets, publishers and published months bound their number.
     private let pages = Mutex<[String: ByteBuffer]>([:])
+    /// What the reports among them lack.
+    let doubts: Mutex<[String: Completeness]> = Mutex([:])
 
     init(_ catalogue: OpenCatalogue, _ publication: Publication?) {
         (self.catalogue, self.publication) = (catalogue, publication)

@@ -34,13 +34,15 @@ extension WebService {
             } else {
                 report = ReportDocument(try await reports.annex(), in: language, address: address)
             }
+            copy.doubts.withLock { $0[name] = report.completeness }
             guard asked.isWorkbook else { return pages.report(report, at: asked, publication, in: language).bytes }
             do throws(RecordWriterError) { return try report.workbook(in: localization) } catch {
                 throw Problem(.refused, detail: "a text is too long for a workbook: read the page instead")
             }
         }
-        guard asked.isWorkbook else { return Self.document(Self.html, body) }
-        var response = Self.document(Route.FileKind.xlsx.type, body)
+        var response = Self.document(asked.isWorkbook ? Route.FileKind.xlsx.type : Self.html, body)
+            .stating(copy.doubts.withLock { $0[name] } ?? Completeness())
+        guard asked.isWorkbook else { return response }
         let file = asked.month.map { "statistics-\($0)" } ?? "catalogue"
         response.headers.add(name: "Content-Disposition", value: #"attachment; filename="\#(file).xlsx""#)
         return response

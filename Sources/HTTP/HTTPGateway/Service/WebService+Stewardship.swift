@@ -5,6 +5,7 @@ import KhoClient
 import Localization
 import NIOHTTP1
 import Records
+import Reports
 
 // The node judges rights and documents. Its answers are passed on, so members that a newer node adds arrive too.
 extension WebService {
@@ -13,6 +14,7 @@ extension WebService {
         _ route: StewardRoute, _ method: HTTPMethod, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> WebResponse {
         let answer: Document
+        var completeness = Completeness()
         switch route {
         case .catalogue:
             let given = try request.parameters(["q", "after"])
@@ -48,9 +50,13 @@ extension WebService {
             guard let month = try request.parameters(["month"])["month"] else {
                 throw .invalid("the parameter month is missing: a month such as 2026-11, or a year")
             }
-            answer = try await caller.steward(.usage, ["month": .string(month)])
+            let usage: Document = try await caller.steward(.usage, ["month": .string(month)])
+            let gaps: [String]? = usage["gaps"]?.array?.compactMap(\.string)
+            completeness = Completeness(uncounted: Completeness.uncounted(in: month, gaps: gaps, at: WallClock.now()))
+            answer = .object((usage.members ?? []) + completeness.members)
         }
         return WebResponse(type: "application/json", bytes: Array(JSONWriter.compact(answer).utf8))
+            .stating(completeness)
     }
 
     /// Carries out a verb. Even a verb without members needs a JSON body: a form of another site cannot send that type,

@@ -63,12 +63,15 @@ extension WebService {
         }
         // Last, because a request that is wrong in itself is not answered with 412 (RFC 9110, 13.2.1).
         operation.condition = try WriteCondition(request)
+        let expectsRecord: Bool = isErasure && operation.condition == .none
+        if expectsRecord { operation.condition = .present }
         (options.describedAt, options.deadline) = (view.policy, attempts.timeLeft)
         let index: LogIndex
         do throws(KhoError) {
             index = try await caller.client.send([operation], options).value
         } catch {
             var problem = caller.problem(error, view)
+            if expectsRecord { problem = problem.ofErasure }
             problem.operation = nil
             RecordKey.explain(&problem, key: operation.key)
             throw problem
@@ -110,10 +113,12 @@ extension WebService {
         operations.reserveCapacity(given.count)
         var indexes: [[UInt8]: Int] = [:]
         var erasedIn: String?
+        var expectingRecords: Set<Int> = []
         for (index, document) in given.enumerated() {
             do throws(Problem) {
                 let step = try BatchStep(document)
                 if step.isErasure { erasedIn = step.dataset }
+                if step.expectsRecord { expectingRecords.insert(index) }
                 if views[step.dataset] == nil { views[step.dataset] = try await caller.freshView(step.dataset) }
                 guard let view = views[step.dataset] else { throw .noDataset }
                 if let first = indexes.updateValue(index, forKey: Array("\(step.dataset)/\(step.key)".utf8)) {
@@ -137,7 +142,7 @@ extension WebService {
             else { throw caller.problem(error) }
             var problem = caller.problem(error, views.values.first { $0.description.id == operations[index].dataset })
             RecordKey.explain(&problem, key: operations[index].key)
-            throw problem
+            throw expectingRecords.contains(index) ? problem.ofErasure : problem
         }
         var response = try WebResponse.json { json in
             json.begin()
@@ -158,6 +163,8 @@ private struct BatchStep {
     let dataset: String
     let fields: Document?
     let condition: WriteCondition
+    /// An erasure without a condition fails if there is no record.
+    var expectsRecord: Bool { isErasure && condition == .none }
 
     private static let kinds: [(String, WriteOperation.Kind)] = [
         ("put", .put), ("patch", .update), ("delete", .delete), ("erase", .delete),
@@ -199,10 +206,22 @@ private struct BatchStep {
 
     /// - Parameter digits: the same operation in `JSONBody.digits`.
     func operation(_ view: DatasetView, digits: @autoclosure () -> Document?) throws(Problem) -> WriteOperation {
+        let condition: WriteCondition = expectsRecord ? .present : condition
         if isErasure { return .erasure(of: Array(key.utf8), in: view.description.id, if: condition) }
         return WriteOperation(
             kind: kind, dataset: view.description.id, key: Array(key.utf8), condition: condition,
             fields: kind == .delete ? [] : try FieldValues.fields(fields, digits: digits()?["fields"], view))
+    }
+}
+
+extension Problem {
+    /// The problem of an erasure without a condition, whose only conflict is a key without a record.
+    fileprivate var ofErasure: Problem {
+        guard number == ErrorCode.conflict.rawValue else { return self }
+        var problem = Problem(.notFound).saying(
+            "no record has this key, and nothing was erased; if it was deleted earlier, say so with If-None-Match: *")
+        problem.operation = operation
+        return problem
     }
 }
 

@@ -67,6 +67,7 @@ package struct RecordBrowser<Host: TableSite>: Sendable {
             let hasFilters = !published.isPersonal || choice.text.isEmpty
             let listing = try await reader.listing(choice, size: Limits.webTableRecords, hasFilters: hasFilters)
             return WebService.page(pages.records(listing), isFinal: listing.isCounted && choice.isSearchComplete)
+                .stating(choice.completeness(in: Words.of(language)))
         } catch {
             if error.number == ErrorCode.invalidToken.rawValue {
                 return WebService.page(pages.pageExpired(choice), status: .badRequest)
@@ -90,6 +91,7 @@ package struct RecordBrowser<Host: TableSite>: Sendable {
         let names = await reader.names(of: choice.filters + values.map { .init(field: field, value: $0) })
         let isFinal: Bool = counts.tally.isComplete && choice.isSearchComplete
         return WebService.page(pages.values(values, of: counts, choice, names: names), isFinal: isFinal)
+            .stating(choice.completeness(in: Words.of(language)))
     }
 }
 

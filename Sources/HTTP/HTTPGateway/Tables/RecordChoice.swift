@@ -1,6 +1,7 @@
 import Core
 import Localization
 import Records
+import Reports
 
 /// Which records a visitor has chosen, in which order, and where the page begins. All of it is in the page's address:
 ///
@@ -232,6 +233,11 @@ struct RecordChoice: Equatable, Sendable {
     var isNarrowed: Bool { !text.isEmpty || !filters.isEmpty || !conditions.isEmpty }
     /// Whether the search has left out no field. Otherwise another try may get the names that it has lacked.
     var isSearchComplete: Bool { search?.incomplete.isEmpty ?? true }
+
+    /// What the search for words may have missed, in the reader's language.
+    func completeness(in words: Words) -> Completeness {
+        Completeness(isSearchComplete ? [] : [.verbatim(words.incompleteSearch(search?.incomplete ?? []))])
+    }
     var isFirstPage: Bool { after.isEmpty && token.isEmpty }
     /// Whether the choice is all records by key. Such a page costs as little as its rows, so crawlers may read it.
     var isPlain: Bool { !isNarrowed && sort == nil && token.isEmpty }

@@ -22,10 +22,8 @@ struct UsagePage {
             let name: String = ReportDocument.month(value, in: .vietnamese)
             return "<option value=\"\(value)\"\(value == period ? " selected" : "")>\(name)</option>"
         }
-        let gaps: [HTML] = (list.gaps ?? []).map { gap -> HTML in
-            let text: String = Localization(visit.language).text("Reads may be missing: \(Message.relayed(gap)).")
-            return "<p class=\"notice\">\(text)</p>\n"
-        }
+        let result = Completeness(uncounted: Completeness.uncounted(in: period, gaps: list.gaps, at: WallClock.now()))
+        let gaps: [HTML] = result.reasons.map { Markup.warning(Localization(visit.language).text($0)) }
         let tables: [HTML] = Dictionary(grouping: list.usage, by: \.dataset).sorted { $0.key < $1.key }.map {
             table(of: $0.key, $0.value, agencies: answer.list("agencies"))
         }
@@ -35,14 +33,15 @@ struct UsagePage {
             title,
             """
             <h1>\(title)</h1>
-            <p>\(words.say("Who has read our datasets. The latest reads may not be counted yet."))</p>
+            <p>\(words.say("Who has read our datasets."))</p>
             <form class="fields" action="\(visit.link("/usage"))" method="get">
             <p><label for="month">\(words.say("Month or year"))</label>
             <select id="month" name="month">\(options)</select></p>
             <button>\(words.say("Show"))</button>
             </form>
             \(gaps)\(tables.isEmpty ? [none] : tables)
-            """)
+            """
+        ).stating(result)
     }
 
     /// The last twelve months, the newest first, and the last two years.

@@ -3,8 +3,8 @@ import Console
 import Core
 import Localization
 
-/// Warns of filters that name nothing. A typing mistake must not look as if nothing had happened. Logs outlive their
-/// objects, so it is no error.
+/// Doubts an empty result whose filter names nothing: a typing mistake must not look as if nothing had happened. Logs
+/// outlive their objects, so such a filter is not refused.
 package enum UnknownCodes {
     /// - Parameter codes: each with its kind; a principal as `agency/system`.
     /// - Parameter takesHalves: the filter also matches a principal's agency or system alone.
@@ -20,7 +20,7 @@ package enum UnknownCodes {
             let halves = takesHalves ? objects.flatMap { [$0.text("agency"), $0.text("code")] } : []
             guard !(known + halves).contains(code) else { continue }
             let warning: Message = "the catalogue has nothing with the code \(code) now"
-            StandardStreams.warn(
+            StandardStreams.doubt(
                 NearestName.of(code, among: known).map { "\(warning); did you mean \"\($0)\"?" } ?? warning)
         }
     }

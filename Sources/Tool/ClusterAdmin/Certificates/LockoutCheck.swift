@@ -19,8 +19,8 @@ package struct LockoutCheck {
     /// A node reloads its files within 5 s, and they may have been copied a moment ago.
     private static let reloadTime = Duration.seconds(7)
 
-    /// Throws if the change would lock somebody out. Warns and returns if the cluster cannot be asked. Takes at most
-    /// the time limit.
+    /// Throws if the change would lock somebody out, or a node does not answer. Warns and returns if this machine knows
+    /// no cluster. Takes at most the time limit.
     package func run(_ change: Lockouts.Change, in folder: CertificateFolder) async throws(CommandError) {
         // A context that was asked for by name must be usable.
         let configured = try access.contextName == nil ? try? access.administration() : access.administration()
@@ -44,7 +44,7 @@ package struct LockoutCheck {
         }
         guard isOverridden || lockouts.reasons.isEmpty else {
             var error = CommandError.usage(
-                "nothing was changed, because somebody would be locked out",
+                "nothing was changed, because somebody may be locked out",
                 remedy: "do what these lines say and repeat the command, or add --yes to accept the lockout")
             error.details = lockouts.reasons
             throw error

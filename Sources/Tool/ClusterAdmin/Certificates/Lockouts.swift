@@ -16,7 +16,7 @@ package struct Lockouts {
 
     /// What speaks against the change, each with what to do.
     private(set) var reasons: [Message] = []
-    /// What could not be found out.
+    /// What could not be found out about clients.
     private(set) var doubts: [Message] = []
     /// Whether a reason ends when a node reloads its files.
     private(set) var awaitsNodes = false
@@ -39,7 +39,7 @@ package struct Lockouts {
         }
     }
 
-    /// The warning of a change that goes on although the nodes were not asked.
+    /// What is said if the nodes were not asked.
     static func unasked(because reason: Message) -> Message {
         "could not ask the nodes whether this locks somebody out: \(reason)"
     }
@@ -55,7 +55,7 @@ package struct Lockouts {
             reasons.append("the nodes refuse your certificate of the new authority: copy ca.crt there")
             awaitsNodes = true
         } else {
-            doubts.append(Self.unasked(because: error.headline))
+            reasons.append(Self.unasked(because: error.headline))
         }
         return nil
     }
@@ -72,7 +72,7 @@ package struct Lockouts {
             awaitsNodes = true
         }
         for node in status.nodes where node.identity?.trusts(authority) == nil {
-            doubts.append(
+            reasons.append(
                 "\(node.name) did not say which authorities it trusts: copy ca.crt there before its certificate")
         }
     }
@@ -83,7 +83,7 @@ package struct Lockouts {
             case false?:
                 reasons.append("\(node.name) still uses a certificate of the old authority: copy its new files there")
                 awaitsNodes = true
-            case nil where node.identity != nil: doubts.append("\(node.name) did not say which certificate it uses")
+            case nil where node.identity != nil: reasons.append("\(node.name) did not say which certificate it uses")
             case true? where !status.holders.clients.unasked.contains(node.name): break
             default: reasons.append("\(node.name) does not answer: copy its new files there and start khod")
             }

@@ -40,7 +40,8 @@ package final class ContextWatch: Sendable {
         StandardStreams.note("context \(memory.context) now uses cluster \(id), which answers in place of \(old)")
     }
 
-    /// Refuses a change if the answers speak against it. Anything else is only warned.
+    /// Refuses a change if the answers speak against it. Any other result is in doubt, unless the other clusters
+    /// are known to have been replaced.
     package static func admit(_ sightings: ClusterSightings, isChange: Bool) throws(CommandError) {
         guard var objection = sightings.objection else { return }
         if isChange {
@@ -48,7 +49,8 @@ package final class ContextWatch: Sendable {
             throw objection
         }
         guard isNews(objection.message.description) else { return }
-        StandardStreams.warn(objection.message)
+        let isReplaced = sightings.clusters.count > 1 && sightings.objection(toReading: sightings.known?.id) == nil
+        if isReplaced { StandardStreams.warn(objection.message) } else { StandardStreams.doubt(objection.message) }
         for detail in objection.details { StandardStreams.tell("  \(detail)") }
     }
 

@@ -47,9 +47,9 @@ package struct ClusterLogs {
         return (failure, wire.detail.isEmpty ? failure.headline.description : wire.detail)
     }
 
-    /// Has the nodes mark what they have logged and counted, and warns of query nodes that do not.
+    /// Has the nodes mark what they have logged and counted.
     ///
-    /// - Returns: those warnings, and the gaps that the nodes know of.
+    /// - Returns: a line for each query node that has not, and the gaps that the nodes know of.
     @discardableResult
     package func markNow() async -> (warnings: [Message], gaps: [KnownGap]) {
         var answers: [String: MarkAnswer] = [:]
@@ -63,7 +63,6 @@ package struct ClusterLogs {
         }
         let unmarked = nodes.filter { $0.servesClients && answers[$0.name]?.isMarked != true }
         let warnings = unmarked.map { node -> Message in "the newest reads of \(node.name) may have no mark yet" }
-        for warning in warnings { StandardStreams.warn(warning) }
         let known: [ListedGap] = nodes.flatMap { answers[$0.name]?.known ?? [] }
         return (warnings, known.distinct.compactMap { KnownGap(token: $0.token) })
     }
@@ -100,10 +99,10 @@ package struct ClusterLogs {
         return named + ["the cluster has no query node: reads of a former one are counted when it is added again"]
     }
 
-    /// Has the nodes mark, and warns of those whose reads the statistics of the period may lack. After a restoration
+    /// Has the nodes mark, and finds those whose reads the statistics of the period may lack. After a restoration
     /// or an outage, lines of any period may lack their marks.
     ///
-    /// - Returns: the warnings, for the report itself.
+    /// - Returns: why reads may be missing.
     package func prepareStatistics(of period: Range<Int64>) async throws(CommandError) -> [Message] {
         let (unmarked, gaps) = await markNow()
         // A storage node answered no reads.
@@ -114,7 +113,6 @@ package struct ClusterLogs {
         let absent =
             Self.absences(of: last, among: nodes, in: period)
             + gaps.filter { $0.hidesCounts(in: period) }.map { Message.relayed($0.sentence) }
-        for warning in absent { StandardStreams.warn(warning) }
         return unmarked + absent
     }
 

@@ -3,6 +3,7 @@ import Console
 import Core
 import Disclosures
 import Localization
+import Reports
 
 /// Why a search or a verification has not seen everything.
 package struct LogGap: Sendable {
@@ -36,16 +37,17 @@ package struct LogGap: Sendable {
         loss = views.compactMap(\.loss).distinct.first
     }
 
-    /// A warning for each file of a copy that may lack its last lines. A quiet log has no journal, so this is no gap.
-    package static func openFiles(of copy: LogFolder) -> [LogGap] {
-        copy.openFilesWithoutJournal.map { file in
+    /// A gap for each file of a copy that may lack its last lines, unless it begins after these days.
+    package static func openFiles(of copy: LogFolder, on days: ClosedRange<LocalDay>) -> [LogGap] {
+        copy.openFilesWithoutJournal.filter { copy.day(of: $0) ?? days.upperBound <= days.upperBound }.map { file in
             let reason =
                 "\(file.name) was still open; after a power cut, its last lines may be only in its .journal file"
-            var gap = LogGap(node: copy.path, reason: reason)
-            gap.isWarning = true
-            return gap
+            return LogGap(node: copy.path, reason: reason)
         }
     }
+
+    /// The gap as one that counts, without its recorded loss.
+    package var plain: LogGap { LogGap(node: node, reason: reason) }
 
     /// Whether `reason` names days and a cause, and no later search can close the gap.
     package var isFinal: Bool { loss != nil && !isSilence }
@@ -64,19 +66,25 @@ package struct LogGap: Sendable {
 }
 
 extension [LogGap] {
-    /// The members `complete` and `gaps` of a document, and `warnings` if there are any.
+    /// The member `gaps` of a document, and `warnings` if there are any.
     package var members: [Document.Member] {
         let gaps: [Document] = filter { !$0.isWarning }.map(\.document)
         let warnings: [Document] = filter(\.isWarning).map(\.document)
-        return [.init("complete", .bool(gaps.isEmpty)), .init("gaps", .array(gaps))]
-            + (warnings.isEmpty ? [] : [.init("warnings", .array(warnings))])
+        return [.init("gaps", .array(gaps))] + (warnings.isEmpty ? [] : [.init("warnings", .array(warnings))])
     }
 
-    /// Prints the warnings, and returns the other gaps.
-    package func afterWarning() -> [LogGap] {
-        for gap in self where gap.isWarning { StandardStreams.warn(gap.message) }
-        return filter { !$0.isWarning }
+    /// What a search or a verification with these gaps lacks.
+    package var completeness: Completeness {
+        let gaps: [LogGap] = filter { !$0.isWarning }
+        return Completeness(
+            gaps.map(\.message),
+            remedy: gaps.contains(where: \.isSilence)
+                ? "repeat the command when all nodes answer, or search a copy of the log with --files"
+                : "pass this on with the answer, or choose other days with --since and --until")
     }
+
+    /// Prints the gaps that fail no command.
+    package func warn() { for gap in self where gap.isWarning { StandardStreams.warn(gap.message) } }
 }
 
 extension LogWalk {

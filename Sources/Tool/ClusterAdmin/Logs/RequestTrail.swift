@@ -6,6 +6,7 @@ import Core
 import KhoClient
 import Localization
 import Records
+import Reports
 
 /// The slow and refused requests of a cluster. Each is in the request log of the node that got it.
 package struct RequestTrail: Sendable {
@@ -90,7 +91,13 @@ package struct RequestTrail: Sendable {
             })
     }
 
-    private var isComplete: Document { .bool(parts.allSatisfy { $0.failure == nil && $0.droppedUntil == nil }) }
+    private var completeness: Completeness {
+        Completeness(
+            parts.compactMap { part in
+                part.failure.map { .relayed("\(part.node): \($0)") }
+                    ?? part.droppedUntil.map { "\(part.node) may have dropped its lines up to \($0) for lack of space" }
+            })
+    }
 
     private var lines: [(node: String, line: RequestLine)] {
         parts.flatMap { part in part.lines.map { (node: part.node, line: $0) } }.sorted { $0.line.time < $1.line.time }
@@ -106,7 +113,7 @@ package struct RequestTrail: Sendable {
                 ])
         }
         return Report(
-            schema: "kho.requests/1", body: ["requests": .array(rows), "complete": isComplete, "outages": outages],
+            schema: "kho.requests/1", body: ["requests": .array(rows), "outages": outages],
             rows: "requests",
             columns: [
                 .init("TIME", "time", .time), .init("NODE", "node"), .init("CONSUMER", "consumer"),
@@ -115,7 +122,7 @@ package struct RequestTrail: Sendable {
                 .init("BARRIER", "barrier", .count), .init("WORK", "work", .count), .init("SYNC", "sync", .count),
                 .init("EXAMINED", "examined", .count), .init("BY INDEX", "index"), .init("ERROR", "error"),
                 .init("CAUSE", "cause", .words),
-            ])
+            ], completeness: completeness)
     }
 
     /// A row for each consumer and cause, the most frequent first.
@@ -132,12 +139,12 @@ package struct RequestTrail: Sendable {
         }
         let sorted = rows.sorted { $0["requests"]?.int ?? 0 > $1["requests"]?.int ?? 0 }
         return Report(
-            schema: "kho.requests.sum/1", body: ["sums": .array(sorted), "complete": isComplete, "outages": outages],
+            schema: "kho.requests.sum/1", body: ["sums": .array(sorted), "outages": outages],
             rows: "sums",
             columns: [
                 .init("CONSUMER", "consumer"), .init("NODE", "nodes"), .init("REQUESTS", "requests", .count),
                 .init("SLOWEST MS", "slowest", .count), .init("ERROR", "error"), .init("CAUSE", "cause", .words),
-            ])
+            ], completeness: completeness)
     }
 }
 

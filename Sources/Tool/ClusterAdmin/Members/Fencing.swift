@@ -13,8 +13,8 @@ package struct Fencing {
     package init(_ administration: Administration) { self.administration = administration }
 
     /// Fences the clusters whose data this one began with, unless this one may be a trial. To be called when a node has
-    /// joined; only the first query node has an effect. Says what it does. A failure is a warning, since the node is a
-    /// member by then.
+    /// joined; only the first query node has an effect. Says what it does. A failure leaves the result incomplete,
+    /// since the node is a member by then.
     package func fencePredecessors(afterAdding node: IdentifiedNode) async {
         guard node.role == "query", let members = try? await administration.call(.memberList),
             !members.contains(where: { $0.servesClients && $0.name != node.name }),
@@ -28,7 +28,7 @@ package struct Fencing {
                     _ = try await fence(cluster, by: status)
                     StandardStreams.note("the old cluster \(id) is fenced: its nodes stop serving when reached")
                     continue
-                } catch { StandardStreams.warn("the old cluster \(id) is not fenced: \(error.message)") }
+                } catch { StandardStreams.doubt("the old cluster \(id) is not fenced: \(error.message)") }
             }
             StandardStreams.note("if it is no trial, stop the old nodes, and run kho cluster fence \(id)")
         }

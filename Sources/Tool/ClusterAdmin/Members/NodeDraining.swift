@@ -11,11 +11,11 @@ package enum NodeDraining {
         let clusterStatus = isOn ? try? await access.status(at: administration) : nil
         let member = clusterStatus?.nodes.first { $0.name.utf8.elementsEqual(name.utf8) }
         try clusterStatus?.checkOneCluster()
-        if let member, let warning = try clusterStatus?.checkDrain(of: member) { StandardStreams.warn(warning) }
+        if let member, let warning = try clusterStatus?.checkDrain(of: member) { StandardStreams.doubt(warning) }
         let sendsClientsAway =
             isOn && member.map { $0.servesClients && clusterStatus?.isOnlyQueryNode($0) == false } ?? false
         if isOn, member?.servesClients == true, !sendsClientsAway, member?.replica?.sendsClientsAway != true {
-            StandardStreams.warn("no other query node answers, so \(name) keeps its clients")
+            StandardStreams.doubt("no other query node answers, so \(name) keeps its clients")
         }
         let answer = try await administration.call(
             .nodeDrain, DrainRequest(isOn: isOn, sendsClientsAway: sendsClientsAway), target: .verbatim(node))

@@ -43,7 +43,7 @@ package struct NodeRewriting {
                 let head: [Document.Member] = [.init("name", .string(name)), .init("cleanUntil", time.document)]
                 rows.append(.object(head + (status.last?.document.members ?? [])))
                 if let folder = status.lostFolder {
-                    StandardStreams.warn("\(name) keeps records from before a recovery: remove \(folder)")
+                    StandardStreams.doubt("\(name) keeps records from before a recovery: remove \(folder)")
                 }
             } catch {
                 failures.append((name, error))

@@ -1,6 +1,7 @@
 import AdminWire
 import Console
 import KhoClient
+import Reports
 
 extension ClusterStatus {
     /// `kho cluster status`.
@@ -202,6 +203,7 @@ extension ClusterStatus {
             ],
             rows: "checks",
             columns: [.init("CHECK", "check", .words), .init("OK", "ok", shown: { $0["warning"] == true ? "warn" : nil }), .init("FINDING", "finding", .words)],
+            completeness: Completeness(nodes.filter { $0.answer == nil }.map { "\($0.name) does not answer" }),
             emphasis: { member, value in member == "ok" && value == false ? .bad : nil })
     }
 }

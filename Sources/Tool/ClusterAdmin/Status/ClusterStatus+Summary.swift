@@ -10,13 +10,13 @@ extension ClusterStatus {
     /// The answer to one question. It follows from the checks, and does not change the exit status.
     struct Summary: Equatable, Sendable {
         enum Verdict: String, Sendable {
-            case yes, warn
+            case yes, warn, unclear
             case no = "NO"
 
             var emphasis: Emphasis {
                 switch self {
                 case .yes: .good
-                case .warn: .warning
+                case .warn, .unclear: .warning
                 case .no: .bad
                 }
             }
@@ -49,14 +49,23 @@ extension ClusterStatus {
     }
 
     /// Whether the records would come back if all nodes were lost.
-    var restorable: Summary {
+    var restorable: Summary { unlessSilent(restorableAsTold) }
+
+    /// Whether reads of personal data and administrators' actions are recorded, and deleted records go.
+    var accountable: Summary { unlessSilent(accountableAsTold) }
+
+    /// A silent node may be the one that would say no.
+    private func unlessSilent(_ told: Summary) -> Summary {
+        guard told.verdict != .no, let silent = nodes.first(where: { $0.replica == nil }) else { return told }
+        return Summary(.unclear, ["\(silent.name) does not answer"])
+    }
+
+    private var restorableAsTold: Summary {
         let archived = archiveHealth.restoration
         if let archived, !archived.holds { return Summary(.no, [archived.finding]) }
-        // Only the node that takes backups or archives knows of them.
-        let isPartial = nodes.contains { $0.replica == nil }
         guard newestBackup != nil || archiveHealth.hasBackup else {
             guard nodeSilentOnBackups == nil else { return Summary(.warn, [backup.finding]) }
-            return Summary(isPartial ? .warn : .no, ["no node that answers knows of a backup"])
+            return Summary(.no, ["no node that answers knows of a backup"])
         }
         var reasons = Array(backupKeyWarnings.prefix(1))
         if let newest = newestBackup {
@@ -68,8 +77,7 @@ extension ClusterStatus {
         return Summary(backup.warns || archived?.warns != false || isLocal ? .warn : .yes, reasons)
     }
 
-    /// Whether reads of personal data and administrators' actions are recorded, and deleted records go.
-    var accountable: Summary {
+    private var accountableAsTold: Summary {
         guard Self.logsDisclosures(at: level) else {
             return Summary(.no, ["reads of personal data are not logged: the log begins with kho cluster upgrade"])
         }

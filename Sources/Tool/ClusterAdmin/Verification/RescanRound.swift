@@ -48,8 +48,8 @@ package struct RescanRound: Sendable {
     /// The nodes whose stored records are not what they wrote, or whose rescan failed.
     var unsound: [(node: String, damage: [String])] { nodes.filter { !isSound($0) }.map { ($0, damage(of: $0)) } }
 
-    /// The nodes that have not answered, which says nothing of their records.
-    var silent: [String] { nodes.filter { answers[$0] == nil } }
+    /// The nodes that have not answered or not finished, which says nothing of their records.
+    var silent: [String] { nodes.filter { answers[$0]?.result == nil } }
 
     /// Finds the digest of a dataset's keys and values, if a node has read it when it had the given stored digest.
     func contents() -> (Digests.Dataset) -> String? {

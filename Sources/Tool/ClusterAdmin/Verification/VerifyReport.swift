@@ -1,6 +1,7 @@
 import Console
 import KhoClient
 import Localization
+import Reports
 
 /// What `kho cluster verify` found: the comparison of the nodes with each other, and of each with its own stored bytes.
 package struct VerifyReport: Sendable {
@@ -42,7 +43,9 @@ package struct VerifyReport: Sendable {
                 .init("DATASET", "dataset"), .init("RECORDS", "records", .count), .init("DIGEST", "digest"), .init("EQUAL", "equal"),
                 .init("DIFFERS ON", "different"),
             ] + (rescans == nil ? [] : [Table.Column("CONTENT", "content")]),
-            heading: heading, emphasis: { member, value in member == "equal" ? value == .bool(true) ? .good : .bad : nil })
+            heading: heading,
+            completeness: Completeness((rescans?.silent ?? []).map { "\($0) has not finished its rescan" }),
+            emphasis: { member, value in member == "equal" ? value == .bool(true) ? .good : .bad : nil })
     }
 
     /// The nodes whose states differ in something other than the records. Alarms last until the nodes' next comparison,
@@ -86,7 +89,7 @@ package struct VerifyReport: Sendable {
         if count > 0 { parts.append("\(ClusterStatus.counted(count, "dataset")) \(count == 1 ? "differs" : "differ") between nodes") }
         if count == 0, !otherStates.isEmpty { parts.append("the state differs between nodes") }
         let silent = rescans?.silent ?? []
-        if !silent.isEmpty { parts.append("not every node answers") }
+        if !silent.isEmpty { parts.append("not every node answers with a finished rescan") }
         let damaged = (rescans?.unsound ?? []).map(\.node).filter { !silent.contains($0) }
         if !damaged.isEmpty { parts.append("the stored records of \(damaged.joined(separator: ", ")) are damaged") }
         return parts.joined(separator: "; ")

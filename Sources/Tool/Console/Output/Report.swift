@@ -1,6 +1,7 @@
 import Core
 import JSON
 import Localization
+import Reports
 
 /// `-o`.
 package enum OutputFormat: String, Sendable, CaseIterable {
@@ -14,6 +15,8 @@ package struct Report: Sendable {
     package var schema: String
     /// An object.
     package var body: Document
+    /// What the answer lacks. JSON and YAML state it, unless this is nil.
+    package var completeness: Completeness?
     /// The member of the body whose rows the table and the CSV file show; nil if the body itself is the one row.
     package var rows: String?
     /// The table's columns; every member if empty.
@@ -45,11 +48,12 @@ package struct Report: Sendable {
 
     package init(
         schema: String, body: Document, rows: String? = nil, columns: [Table.Column] = [], heading: String? = nil,
-        words: Set<String> = [],
+        words: Set<String> = [], completeness: Completeness? = nil,
         omittedInText: Set<String> = [], emphasis: (@Sendable (String, Document) -> Emphasis?)? = nil
     ) {
         self.schema = schema
         self.body = body
+        self.completeness = completeness
         self.rows = rows
         self.columns = columns
         self.heading = heading
@@ -101,7 +105,10 @@ package struct Report: Sendable {
         return localization.lines(lines.map { HumanText.escaped(String($0)) }.joined(separator: "\n"))
     }
 
-    private var whole: Document { .object([.init("schema", .string(schema))] + (body.members ?? [])) }
+    private var whole: Document {
+        let own: [Document.Member] = (body.members ?? []).filter { completeness == nil || $0.name != "complete" }
+        return .object([.init("schema", .string(schema))] + own + (completeness?.members ?? []))
+    }
 
     private var table: Table {
         let rows = rows.map { body[$0]?.array ?? [] } ?? [listed ?? body]

@@ -45,8 +45,7 @@ package struct ArchivedSearch {
         (gaps, undecided) = try await cluster.hidingReads(found, wereStorage: wereStorage)
         unsearched = Set(gaps.map(\.node)).sorted()
         let others: [LogGap] =
-            noted.filter(\.isWarning).map { LogGap(node: $0.node, reason: $0.reason) }
-            + known.map { LogGap(node: $0.node, reason: $0.sentence) }
+            noted.filter(\.isWarning).map(\.plain) + known.map { LogGap(node: $0.node, reason: $0.sentence) }
         losses = others.map(\.reason)
         gaps += others
     }

@@ -43,13 +43,13 @@ package struct BegunBackup {
             : "\(start.name) was removed from the cluster, so its data is of \(time)"
     }
 
-    /// Tells the node that the file is on the disk under its name. Warns if it counts, but may lack writes.
+    /// Tells the node that the file is on the disk under its name. A backup that may lack writes is in doubt.
     package func confirm() async {
         // An older node has counted the backup at its last piece.
         guard let origin = start.origin, origin.isCurrent else { return }
         if start.mayLackWrites {
             let time: String = TimestampText.write(origin.time)
-            StandardStreams.warn(
+            StandardStreams.doubt(
                 "\(start.name) has not caught up with a leader: the backup may lack writes after \(time); take another")
         }
         let answer = try? await client.call(.nodeBackupEnd, BackupEndRequest(backup: start.backup, isStored: true))
@@ -79,6 +79,6 @@ package struct BegunBackup {
             ]
         }
         if start.mayLackWrites { members.append(.init("mayLackWrites", .bool(true))) }
-        return Report(schema: "kho.node.backup/1", body: .object(members))
+        return Report(schema: "kho.node.backup/1", body: .object(members), completeness: .init())
     }
 }

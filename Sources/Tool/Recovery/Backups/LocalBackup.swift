@@ -51,7 +51,7 @@ package final class LocalBackup {
         self.reliesOnStore = reliesOnStore && isSent
     }
 
-    /// Stores a backup and deletes surplus ones. A stale backup is stored and shown too, and then throws.
+    /// Stores a backup and deletes surplus ones. A stale backup is stored too, and leaves the result incomplete.
     package func run(timeout: TimeSpan, show: (Report) -> Void) async throws {
         // The lock keeps this run from taking the files of another run for leftovers.
         let lock = try folder.lock()
@@ -75,12 +75,12 @@ package final class LocalBackup {
             await backup.abandon()
             throw error
         }
+        if let staleness = backup.staleness {
+            StandardStreams.doubt(staleness)
+            StandardStreams.note("the backup is kept as \(path(of: backup, isVerified: false)), but does not count")
+            StandardStreams.note("kho cluster status; take the backups from a node that follows the leader")
+        }
         if let report { show(report) } else { await backup.abandon() }
-        // Nobody reads a timer's warnings.
-        guard let staleness = backup.staleness else { return }
-        throw CommandError.checkFailed(
-            staleness, details: ["the backup is kept as \(path(of: backup, isVerified: false)), but does not count"],
-            remedy: "kho cluster status; take the backups from a node that follows the leader")
     }
 
     /// Whether the node archives now, and its pieces continue a verified backup of today.

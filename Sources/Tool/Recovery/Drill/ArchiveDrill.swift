@@ -54,7 +54,14 @@ package struct ArchiveDrill {
         logs = MarkCheck(ArchiveFolder(inventory.folder), cluster: cluster.id, key: key, days: days)
     }
 
-    /// A warning for each node whose last pieces may be missing unnoticed.
+    /// What the drill of a copy could not check. A node's own drill reports its missed logs to health instead.
+    package var unchecked: [Message] { local == nil ? uncheckedEnds + missedLogs : [] }
+
+    private var missedLogs: [Message] {
+        logs.missed.map { "the archive has no disclosure log of \($0), so its marks were not compared" }
+    }
+
+    /// A line for each node whose last pieces may be missing unnoticed.
     package var uncheckedEnds: [Message] {
         guard local == nil else { return [] }
         return Set(plan.pieces.lazy.map(\.node)).filter { files.ends.indexes(of: $0, in: cluster.id) == nil }.sorted()
@@ -90,7 +97,7 @@ package struct ArchiveDrill {
         let found: [Loss] = files.losses + losses + logs.losses
         try requireAnswers(found)
         judge(found)
-        warnings += logs.missed.map { "the archive has no disclosure log of \($0), so its marks were not compared" }
+        if local != nil { warnings += missedLogs }
         var told: Set<String> = []
         guard faults.isEmpty else {
             if let fork = Histories(of: cluster).fork { throw fork.error }
@@ -184,7 +191,7 @@ package struct ArchiveDrill {
             "lastIndex": .int(Int64(clamping: end.index.rawValue)),
             "lastTime": .string(TimestampText.write(end.time.milliseconds)), "seconds": .int(Int64(seconds)),
             "checked": .array(counts.map { ["what": .string($0), "count": .int(Int64($1))] }),
-            "warnings": .array((uncheckedEnds + warnings).map { .string($0.description) }),
+            "warnings": .array((unchecked + warnings).map { .string($0.description) }),
         ]
         return Report(
             schema: "kho.archive.verify/1", body: body, rows: "checked",

@@ -4,6 +4,7 @@ import Console
 import Core
 import NodeFiles
 import Recovery
+import Reports
 import Standalone
 
 extension ArchiveCommand {
@@ -57,12 +58,9 @@ extension ArchiveCommand {
                 let count: Int = try back.take(from: extracted)
                 StandardStreams.note("files that were put back into \(to): \(HumanText.grouped(count))")
             }
-            output.print(logs.report)
-            guard logs.faults.isEmpty else {
-                throw CommandError.checkFailed(
-                    "the files in \(to) lack lines", details: logs.faults.abridged,
-                    remedy: "another copy of the archive")
-            }
+            var report: Report = logs.report
+            report.completeness = Completeness(logs.faults.abridged, remedy: "another copy of the archive")
+            output.print(report)
             StandardStreams.note("a node may have logged more after its last archived line")
         }
     }

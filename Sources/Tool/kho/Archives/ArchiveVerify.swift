@@ -8,6 +8,7 @@ import Localization
 import NodeFiles
 import Recovery
 import Replay
+import Reports
 
 extension ArchiveCommand {
     /// `kho archive verify`
@@ -62,7 +63,9 @@ extension ArchiveCommand {
             }
             let drill: ArchiveDrill = try pass(place.folder, archive, key: key, own: own, node: node)
             try own?.note(drill)
-            output.print(drill.report(seconds: Int(MonotonicTime.now().milliseconds(since: began) / 1_000) + 1))
+            var report: Report = drill.report(seconds: Int(MonotonicTime.now().milliseconds(since: began) / 1_000) + 1)
+            report.completeness = Completeness(drill.unchecked)
+            output.print(report)
         }
 
         /// Only a drill of all days can fail: one that has skipped some is repeated.
@@ -91,7 +94,7 @@ extension ArchiveCommand {
                     if let made = folder { place = made } else { place = try makeScratch(for: inventory, node: node) }
                     folder = place
                     defer {
-                        warnings = drill.uncheckedEnds + drill.warnings.abridged
+                        warnings = drill.warnings.abridged
                         isPremature = drill.isPremature
                     }
                     try drill.run(in: place.path)

@@ -3,6 +3,7 @@ import ClusterAdmin
 import Console
 import Recovery
 import Replay
+import Reports
 import Undo
 
 extension ArchiveCommand {
@@ -40,11 +41,11 @@ extension ArchiveCommand {
                 cluster, dataset: dataset, period: period, in: scratch.path, isBehind: isBehind)
             // A pager may keep the output waiting, or end the process by SIGPIPE.
             scratch.remove()
-            output.print(search.report)
-            guard !search.omissions.isEmpty else { return }
-            throw CommandError.checkFailed(
-                "the list may be incomplete", details: search.omissions,
+            var report: Report = search.report
+            report.completeness = Completeness(
+                search.omissions,
                 remedy: cluster.fork?.error.remedy ?? "kho archive list, which shows what can be restored")
+            output.print(report)
         }
     }
 }

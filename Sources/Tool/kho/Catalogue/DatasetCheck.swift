@@ -50,8 +50,7 @@ struct DatasetCheck: AsyncParsableCommand {
         guard try await Self.wholeLists(lists, client) == lists else { throw Self.rightsChanged }
         try output.write(result.document, data: result.data)
         if report.file != nil || report.output.output != .table {
-            for note in result.gaps { StandardStreams.warn(note) }
-            StandardStreams.note(FaultReport.scope)
+            (result.advice + [FaultReport.scope]).forEach(StandardStreams.note)
         }
         guard result.search.faultCount > 0 else { return }
         throw CommandError.checkFailed(

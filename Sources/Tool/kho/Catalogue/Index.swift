@@ -21,7 +21,7 @@ struct IndexCommand: ParsableCommand {
         return error
     }
 
-    /// What each query node answers. One that does not is left out with a warning, since its requests are missing.
+    /// What each query node answers. One that does not leaves the result incomplete.
     private static func askQueryNodes<Request, Row>(
         _ call: AdminCall<Request, [Row]>, _ request: Request, _ status: ClusterStatus, _ administration: Administration
     ) async -> [Row] {
@@ -31,7 +31,7 @@ struct IndexCommand: ParsableCommand {
             switch answer {
             case .success(let own): rows += own
             case .failure(let error):
-                StandardStreams.warn("the requests of \(node.name) are not counted: \(CommandError(error).headline)")
+                StandardStreams.doubt("the requests of \(node.name) are not counted: \(CommandError(error).headline)")
             }
         }
         return rows

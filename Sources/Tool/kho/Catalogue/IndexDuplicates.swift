@@ -37,15 +37,16 @@ extension IndexCommand {
                 throw CommandError(error)
             }
             let groups = search.groups()
-            output.print(Self.report(groups, dataset: dataset.code))
             // Only a caller that sees everything is told the dataset's statistics.
             if dataset.summary != nil, dataset.summary?.figures == nil {
-                StandardStreams.warn("only what you may see was compared: the dataset's owner may find more duplicates")
+                StandardStreams.doubt(
+                    "only what you may see was compared: the dataset's owner may find more duplicates")
             }
             if columns.contains(where: { $0.folding == .one }) {
-                StandardStreams.note(
+                StandardStreams.doubt(
                     "fold() ignores only ASCII punctuation here; repeat this at level 4, when the indexes are rebuilt")
             }
+            output.print(Self.report(groups, dataset: dataset.code))
             guard !groups.isEmpty else { return }
             throw CommandError.checkFailed(
                 "dataset \(dataset.code) has duplicates",

@@ -6,6 +6,7 @@ import Core
 import KhoClient
 import Localization
 import Records
+import Reports
 
 /// `kho audit`
 struct AuditCommand: AsyncParsableCommand {
@@ -13,7 +14,7 @@ struct AuditCommand: AsyncParsableCommand {
         commandName: "audit", abstract: "List the administrative acts of all nodes, oldest first.",
         discussion: """
             Reads each member's audit file, and the rotated files beside it. Works without a quorum. If a member does \
-            not answer, the acts of the others are listed and the exit status is 69.
+            not answer, the acts of the others are listed and the exit status is 69. It is 2 if acts may be missing.
 
             A time is a day (2026-12-01) or a moment ('2026-12-01 08:30') in Vietnam, or an age (12h, 7d).
             """)
@@ -50,23 +51,18 @@ struct AuditCommand: AsyncParsableCommand {
         if output.output == .table {
             for part in shown.parts.indices { shown.parts[part].acts = AuditAct.shortened(trail.parts[part].acts) }
         }
-        output.print(isRead ? shown.narrowReport : shown.report)
-        if output.output == .table, all.contains(where: \.isLarge) {
-            StandardStreams.note("large changes are shortened; -o json has the terms of every object")
-        }
         if let by, all.isEmpty {
             await UnknownCodes.warn(of: [("principal", by)]) { try await administration.list($0) }
         }
-        for part in trail.parts {
-            for (offset, gap) in part.gaps.enumerated() where !part.gaps[..<offset].contains(gap) {
-                StandardStreams.warn("acts of \(part.node) may be missing: \(Message.relayed(gap))")
-            }
+        output.print(isRead ? shown.narrowReport : shown.report)
+        if output.output == .table, all.contains(where: \.isLarge) {
+            StandardStreams.note("large changes are shortened; -o json has the terms of every object")
         }
         for part in trail.parts where part.hasDoubtfulTimes {
             StandardStreams.note(
                 "the clock of \(part.node) was far from the log time at some acts: see logTime in -o json")
         }
-        let silent = trail.parts.compactMap { part in part.failure.map { Message.relayed("\(part.node): \($0)") } }
+        let silent: [Message] = trail.parts.filter { $0.failure != nil }.map { .verbatim($0.node) }
         guard silent.isEmpty else {
             throw CommandError.unreachable(
                 "the list lacks the acts of these nodes", details: silent,
@@ -151,13 +147,10 @@ extension AuditTrail {
             ]
             return .object((act.document.members ?? []) + shown)
         }
-        let gaps = parts.flatMap { part in
-            (part.gaps + [part.failure].compactMap(\.self)).map {
-                ["node": .string(part.node), "reason": .string($0)] as Document
-            }
-        }
+        let found = parts.flatMap { part in (part.gaps + [part.failure].compactMap(\.self)).map { (part.node, $0) } }
+        let gaps: [Document] = found.map { ["node": .string($0), "reason": .string($1)] }
         return Report(
-            schema: "kho.audit/1", body: ["acts": .array(rows), "complete": .bool(gaps.isEmpty), "gaps": .array(gaps)],
+            schema: "kho.audit/1", body: ["acts": .array(rows), "gaps": .array(gaps)],
             rows: "acts",
             columns: [
                 .init("TIME", "time", .time), .init("NODE", "node"), .init("BY", "by"),
@@ -165,6 +158,6 @@ extension AuditTrail {
                 .mixed("TARGET", "target", translated: AuditWording.target),
                 .init("OUTCOME", "outcome", shown: { $0["outcome"] == "done" ? "done" : nil }), .init("INDEX", "index"),
                 .mixed("CHANGES", "summary", translated: AuditWording.changes),
-            ])
+            ], completeness: Completeness(found.map { "acts of \($0) may be missing: \(Message.relayed($1))" }))
     }
 }

@@ -96,7 +96,7 @@ extension CertCommand {
                 }
                 try? await Task.sleep(for: .milliseconds(100))
             } while ContinuousClock.now < end
-            StandardStreams.warn(
+            StandardStreams.doubt(
                 "\(behind.joined(separator: ", ")) did not confirm the revocation yet; it holds there as soon as the node has caught up"
             )
         }

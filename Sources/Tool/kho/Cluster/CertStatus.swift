@@ -26,12 +26,12 @@ extension CertCommand {
             async let principals = Self.list("principal", status, administration)
             async let issuers = Self.list("issuer", status, administration)
             let catalogue = await (principals: principals, issuers: issuers)
-            output.print(status.expiryReport(principals: catalogue.principals ?? [], issuers: catalogue.issuers ?? []))
             for node in status.nodes {
                 guard node.answer == nil || status.holders.clients.unasked.contains(node.name) else { continue }
-                StandardStreams.warn("\(node.name) does not answer, so the clients that only it has seen have no date")
+                StandardStreams.doubt("\(node.name) does not answer, so the clients that only it has seen have no date")
             }
-            if catalogue.issuers == nil { StandardStreams.warn("no leader answers, so issuers' keys are not listed") }
+            if catalogue.issuers == nil { StandardStreams.doubt("no leader answers, so issuers' keys are not listed") }
+            output.print(status.expiryReport(principals: catalogue.principals ?? [], issuers: catalogue.issuers ?? []))
             let check = status.certificates()
             if check.warns || !check.holds { StandardStreams.warn(.relayed(check.finding)) }
         }

@@ -36,6 +36,7 @@ struct ClusterCommand: ParsableCommand {
             var view = LiveView()
             while true {
                 let (status, terminal) = (try await ClusterStatus.take(administration), Terminal.current())
+                try ContextWatch.admit(status.sightings, isChange: false)
                 // Homes the cursor and clears what is below, so that a terminal shows one table that changes.
                 if watch, terminal.outputIsTerminal { StandardStreams.write("\u{1B}[H\u{1B}[2J") }
                 if watch, terminal.outputIsTerminal, output.output == .table {
@@ -45,7 +46,6 @@ struct ClusterCommand: ParsableCommand {
                     output.print(status.statusReport(since: before ?? (watch ? status : nil)))
                 }
                 before = status
-                if output.output != .table { try ContextWatch.admit(status.sightings, isChange: false) }
                 guard watch else { return }
                 try await Task.sleep(for: .seconds(2))
                 CommandClock.restart()
@@ -58,7 +58,7 @@ struct ClusterCommand: ParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Check that the cluster serves clients, can be restored, and logs reads of personal data.",
             discussion: "Exit status 2 if a check fails. With --strict a warning counts too.")
-        @Flag(help: "Count warnings as failures, such as an old or missing backup.")
+        @Flag(help: "Count warnings as failures, such as an old backup.")
         var strict: Bool = false
         @Flag(help: "On a terminal, also show the checks that pass.")
         var all: Bool = false

@@ -63,7 +63,7 @@ struct MemberCommand: ParsableCommand {
             let administration = try cluster.administration()
             let members = try await administration.call(.memberList)
             if let status = try? await administration.call(.nodeStatus), status.replica?.leader == 0 {
-                StandardStreams.warn("\(status.identity.name) knows no leader, so its list may be old; kho cluster status asks all members")
+                StandardStreams.doubt("\(status.identity.name) knows no leader, so its list may be old; kho cluster status asks all members")
             }
             output.print(Self.report(members))
         }

@@ -22,6 +22,8 @@ extension NodeCommand {
 
                 Reads and writes go on meanwhile, and the node's data file grows by what is written; a node that serves no clients is best. Works without a quorum.
 
+                A backup that may lack acknowledged writes is stored, and the exit status is 2.
+
                 --timeout bounds each wait without progress, not the whole command.
 
                 --local is for a timer on the node's machine. It verifies the first backup of each day. Kho keeps all \
@@ -90,8 +92,10 @@ extension NodeCommand {
             bar.finish()
             try download.name(file)
             await backup.confirm()
+            if let staleness = backup.staleness {
+                StandardStreams.doubt("\(staleness); health and metrics omit this backup")
+            }
             output.print(backup.report(outcome, file: file))
-            if let staleness = backup.staleness { StandardStreams.warn("\(staleness); health and metrics omit this backup") }
         }
 
         /// The error of a command line with one argument, which the parser has taken for the node.
@@ -159,10 +163,11 @@ extension NodeCommand {
                 throw NodeCommand.scratchFailure(error, sealed, check: true)
             }
             bar.finish()
+            if !content.level.checksEverything {
+                StandardStreams.doubt("below level 4 the catalogue has no checksums, so damage in it may go unnoticed")
+                StandardStreams.note("take a new backup after kho cluster upgrade")
+            }
             output.print(content.report("kho.node.verify/1", []))
-            guard !content.level.checksEverything else { return }
-            StandardStreams.warn("below level 4 the catalogue has no checksums, so damage in it may go unnoticed")
-            StandardStreams.note("take a new backup after kho cluster upgrade")
         }
     }
 

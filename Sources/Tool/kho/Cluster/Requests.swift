@@ -66,7 +66,6 @@ struct RequestsCommand: AsyncParsableCommand {
         let administration = try cluster.administration()
         let trail = try await RequestTrail.take(administration, request)
         StandardStreams.note("the period is from \(TimeOption.phrase(start)) to \(TimeOption.phrase(end ?? now))")
-        output.print(sum ? trail.sums : trail.list)
         if trail.isEmpty {
             StandardStreams.note(
                 "without a good signature, a token is listed under its gateway and a certificate under ?; kho-http logs what reaches no node"
@@ -77,12 +76,9 @@ struct RequestsCommand: AsyncParsableCommand {
                 try await administration.list($0)
             }
         }
+        output.print(sum ? trail.sums : trail.list)
         trail.outageWarnings.forEach(StandardStreams.warn)
-        for part in trail.parts {
-            guard let time = part.droppedUntil else { continue }
-            StandardStreams.warn("\(part.node) may have dropped its lines up to \(time) for lack of space")
-        }
-        let silent = trail.parts.compactMap { part in part.failure.map { Message.relayed("\(part.node): \($0)") } }
+        let silent: [Message] = trail.parts.filter { $0.failure != nil }.map { .verbatim($0.node) }
         guard silent.isEmpty else {
             throw CommandError.unreachable(
                 "the list lacks the requests of these nodes", details: silent,

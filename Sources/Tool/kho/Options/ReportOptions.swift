@@ -49,7 +49,9 @@ struct ReportOutput {
 
     /// Writes the file, or else prints the tables. `-o json`, `yaml` and `csv` print `data`, with or without a file.
     func write(_ document: ReportDocument, data: Report) throws(CommandError) {
-        var document = document
+        var document: ReportDocument = document.lacking(CommandResult.add(document.completeness))
+        var data: Report = data
+        data.completeness = document.completeness
         document.notes = selections + document.notes
         if let file {
             try file.write(bytes(of: document, for: file.path))

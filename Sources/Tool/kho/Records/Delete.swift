@@ -13,9 +13,9 @@ struct DeleteCommand: AsyncParsableCommand {
         discussion: """
             Asks for confirmation; without a terminal, --yes is needed. Deleting a record that does not exist succeeds.
 
-            --erase is for the dataset's owner. If the key has no record, it warns and erases the key's earlier \
-            records. It prints an answer for the person: what remains where, and until which day. --file and \
-            --language apply to that answer.
+            --erase is for the dataset's owner. A key without a record is an error, unless --if absent says that \
+            its record was deleted earlier. It prints an answer for the person: what remains where, and until \
+            which day. --file and --language apply to that answer.
 
             --all deletes every record that you may see, batch by batch; the owner of the dataset sees all of them. After a \
             failure, repeat the command: it deletes the rest. A record that is written meanwhile may stay.

@@ -16,7 +16,8 @@ struct RecordErasure {
     let command: DeleteCommand
     let key: String
 
-    private var condition: WriteCondition? { command.condition?.value }
+    /// A key without a record is probably mistyped, unless `--if absent` says that the record was deleted earlier.
+    private var condition: WriteCondition { command.condition?.value ?? .present }
     private var context: RequestContext { command.disclosure.context }
 
     func run() async throws {
@@ -31,17 +32,22 @@ struct RecordErasure {
         let dataset: DatasetDescription = try await describe(by: client)
         let asked: ContinuousClock.Instant = .now
         var terms: ErasureTerms = try await client.erasureTerms(of: dataset.code, withMembers: true)
-        if !command.yes, !command.dryRun { try await confirm(in: dataset, by: client) }
+        if !command.yes, !command.dryRun {
+            try Confirmation.ask(
+                "erase record \(key) of \(dataset.code) for good", act: "erasing a record",
+                remedy: "--yes to delete it, or --dry-run to see whether it exists", refusal: "nothing was deleted")
+        }
         let output: ReportOutput = try command.answer.open(command.cluster.settings(), isPrivate: true)
-        let index: LogIndex?, existed: Bool
+        var index: LogIndex?
         do throws(KhoError) {
             if command.dryRun {
-                (index, existed) = (nil, try await exists(in: dataset, by: client))
+                try await checkCondition(in: dataset, by: client)
             } else {
-                (index, existed) = try await erase(in: dataset, by: client)
+                let options: WriteOptions = .init(context: context)
+                index = try await client.erase(KeyText.typed(key), in: dataset.id, if: condition, options).value
             }
         } catch { throw failure(error, dataset) }
-        if !existed, condition == nil { warnOfAbsence(in: dataset) }
+        let existed: Bool = condition != .absent
         terms.time += Int64(asked.duration(to: .now) / .milliseconds(1))
         if let index { await waitForArchives(toStore: index, of: dataset, &terms, by: client) }
         let answer: ErasureAnswer = .init(
@@ -76,67 +82,24 @@ struct RecordErasure {
         }
     }
 
-    private func confirm(in dataset: DatasetDescription, by client: KhoClient) async throws(CommandError) {
-        // A refused read must not prevent the erasure.
-        if Confirmation.isPossible, condition == nil, (try? await exists(in: dataset, by: client)) == false {
-            warnOfAbsence(in: dataset)
-        }
-        try Confirmation.ask(
-            "erase record \(key) of \(dataset.code) for good", act: "erasing a record",
-            remedy: "--yes to delete it, or --dry-run to see whether it exists", refusal: "nothing was deleted")
-    }
-
-    private func warnOfAbsence(in dataset: DatasetDescription) {
-        StandardStreams.warn(
-            "dataset \(dataset.code) has no record \(key): unless it was deleted earlier, the key may be mistyped")
-        StandardStreams.note("if that is a person's number, kho person lists the keys of their records")
-    }
-
-    /// Only a condition tells whether the record existed, so without `--if` it tries both.
-    private func erase(
-        in dataset: DatasetDescription, by client: KhoClient
-    ) async throws(KhoError) -> (LogIndex?, Bool) {
-        // The third attempt is for a record that was written between the first two.
-        var attempts: [WriteCondition] = condition.map { [$0] } ?? [.present, .absent, .present]
-        while true {
-            let attempt: WriteCondition = attempts.removeFirst()
-            do throws(KhoError) {
-                let index: LogIndex = try await client.erase(
-                    KeyText.typed(key), in: dataset.id, if: attempt, WriteOptions(context: context)
-                ).value
-                return (index, attempt != .absent)
-            } catch {
-                guard case .node(let refusal) = error, refusal.code == .conflict, !attempts.isEmpty else { throw error }
-            }
-        }
-    }
-
     private func deliver(_ answer: ErasureAnswer, to output: ReportOutput) throws(CommandError) {
-        do throws(CommandError) {
-            try output.write(answer.document, data: answer.report)
-            guard answer.causes.isEmpty else {
-                throw .checkFailed("the answer is incomplete", details: answer.causes, remedy: answer.remedy)
+        var isWritten: Bool = false
+        defer {
+            if !command.dryRun, !isWritten || !CommandResult.completeness.isComplete {
+                StandardStreams.note("this key is erased; repeat the command with --if absent for a new answer")
             }
-        } catch {
-            var failure: CommandError = error
-            if !command.dryRun {
-                failure.details.append(
-                    condition == nil
-                        ? "this key is erased; repeat the command for a new answer"
-                        : "this key is erased; repeat the command without --if for a new answer")
-            }
-            throw failure
         }
+        try output.write(answer.document, data: answer.report)
+        isWritten = true
     }
 
-    /// Whether there is a record. Throws what the erasure would.
-    private func exists(in dataset: DatasetDescription, by client: KhoClient) async throws(KhoError) -> Bool {
+    /// Throws what the erasure would.
+    private func checkCondition(in dataset: DatasetDescription, by client: KhoClient) async throws(KhoError) {
         let options: ReadOptions = .init(fields: [], context: context)
         let record: Record? = try await client.get(KeyText.typed(key), from: dataset.id, options).value
         let holding: [WriteCondition?] =
             record.map { [.present, $0.modifiedAt.map(WriteCondition.modifiedAt)] } ?? [.absent]
-        if let condition, !holding.contains(condition) { throw .node(WireError(.conflict)) }
-        return record != nil
+        guard holding.contains(condition) else { throw .node(WireError(.conflict)) }
     }
 
     private func failure(_ error: KhoError, _ dataset: DatasetDescription) -> CommandError {
@@ -145,6 +108,7 @@ struct RecordErasure {
         }
         return CommandError(
             ErrorCode.notFound.rawValue, "dataset \(dataset.code) has no record \(key), and nothing was erased",
-            remedy: "check the key; for a record that was deleted earlier, leave out --if")
+            details: ["if that is a person's number, kho person lists the keys of their records"],
+            remedy: "check the key; for a record that was deleted earlier, add --if absent")
     }
 }

@@ -44,9 +44,10 @@ struct WritingOptions: ParsableArguments {
         defer { client.close() }
         var dataset = try await client.dataset(
             named: dataset, remedy: kind == .put ? remedy(forPutOf: arguments) : nil, context: disclosure.context)
-        if kind == .put, let field = FieldArguments.field(assignedBy: key, in: dataset.schema) {
-            StandardStreams.warn(
-                "\"\(key)\" is taken as the key, not as field \(field.name): kho put DATASET KEY FIELD=VALUE")
+        if kind == .put, arguments.json == nil, let field = FieldArguments.field(assignedBy: key, in: dataset.schema) {
+            throw CommandError.usage(
+                "\"\(key)\" would be taken as the key, not as field \(field.name)",
+                remedy: "kho put DATASET KEY FIELD=VALUE; if this is the key, give the fields with --json")
         }
         let index: LogIndex
         do {

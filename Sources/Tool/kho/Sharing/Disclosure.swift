@@ -10,6 +10,7 @@ import Localization
 import NodeFiles
 import Records
 import Recovery
+import Reports
 import Store
 
 /// `kho disclosure`
@@ -104,44 +105,24 @@ struct DisclosureCommand: ParsableCommand {
             if let files {
                 let copy = try DisclosureCommand.folder(files)
                 let search = LogSearch(query, in: copy, showsAll: true, marked: nil)
-                let noted = try ExtractionNote(in: files)?.gaps(on: query.days) ?? LogGap.openFiles(of: copy)
-                gaps = noted + search.run(at: files) { StandardStreams.write(pages.take($0)) }
+                let noted = try ExtractionNote(in: files)?.gaps(on: query.days)
+                let ends: [LogGap] = noted ?? LogGap.openFiles(of: copy, on: query.days)
+                gaps = ends.map(\.plain) + search.run(at: files) { StandardStreams.write(pages.take($0)) }
             } else {
                 let logs = try await nodes.logs()
                 gaps = try await logs.search(request) { StandardStreams.write(pages.take($0)) }
-                await warnOfUnknownCodes(logs)
+                if pages.isEmpty { await doubtUnknownCodes(logs) }
                 if person != nil, let all = try? await logs.list(ListRequest(kind: "dataset")) {
                     unsearched = UnsearchedDataset.all(among: all).filter { dataset == nil || $0.code == dataset }
                 }
             }
             let more: [Document.Member] = person == nil ? [] : [UnsearchedDataset.member(unsearched)]
             StandardStreams.write(pages.end(gaps: gaps, more: more))
-            if person != nil {
-                UnsearchedDataset.warn(of: unsearched?.map(\.code))
-                StandardStreams.note(
-                    "--person finds only reads made while a dataset named its person; for others give --dataset and --key"
-                )
-            }
-            try Self.check(gaps)
+            UnsearchedDataset.advise(on: unsearched ?? [])
+            gaps.warn()
         }
 
-        /// Throws if the search has not seen everything.
-        ///
-        /// - Parameter isFinal: no other search would see more.
-        static func check(_ gaps: [LogGap], isFinal: Bool = false) throws(CommandError) {
-            let gaps: [LogGap] = gaps.afterWarning()
-            guard !gaps.isEmpty else { return }
-            guard !isFinal, !gaps.allSatisfy(\.isFinal) else {
-                throw CommandError.checkFailed(
-                    "the list may be incomplete", details: gaps.map(\.message),
-                    remedy: "pass this on with the answer, or choose other days with --since and --until")
-            }
-            throw CommandError.checkFailed(
-                "the list may be incomplete", details: gaps.map(\.message),
-                remedy: "repeat the command when all nodes answer, or search a copy of the log with --files")
-        }
-
-        private func warnOfUnknownCodes(_ logs: ClusterLogs) async {
+        private func doubtUnknownCodes(_ logs: ClusterLogs) async {
             let kind = consumer?.contains("/") == true ? "principal" : "agency"
             let asker = (kind, consumer == "anonymous" ? nil : consumer)
             await UnknownCodes.warn(of: [("dataset", dataset), ("agreement", agreement), asker]) {
@@ -178,7 +159,8 @@ struct DisclosureCommand: ParsableCommand {
             let since = try DisclosureCommand.day(since, of: "--since")
             let copy = try files.map(DisclosureCommand.folder)
             let logs = try await nodes.logs()
-            let known: [KnownGap] = await logs.markNow().gaps
+            let (unmarked, known): ([Message], [KnownGap]) = await logs.markNow()
+            if copy == nil { CommandResult.add(Completeness(unmarked)) }
             var rows: [Document] = []
             var (gaps, isRecordable): ([LogGap], Bool) = ([], false)
             if let copy {
@@ -188,18 +170,14 @@ struct DisclosureCommand: ParsableCommand {
                 (gaps, isRecordable) = (found.gaps, found.failures.isEmpty && !found.losses.isEmpty)
             }
             if let since { rows = rows.map { Self.excused($0, before: since) } }
+            for row in rows { Self.judgeCopy(row) }
             output.print(Self.report(rows, gaps))
-            for row in rows { Self.warnOfCopy(row) }
-            gaps = gaps.afterWarning()
+            gaps.warn()
             let faults = rows.filter { $0["ok"] != true }
-            guard !faults.isEmpty || !gaps.isEmpty else { return }
             let record: Message = "if no copy has what is missing, record that once with kho disclosure record-loss"
-            if isRecordable, faults.isEmpty {
-                throw CommandError.checkFailed(
-                    "not every log was checked", details: gaps.map(\.message), remedy: record)
-            }
             if isRecordable { StandardStreams.note(record) }
-            let details = faults.map(Self.fault) + gaps.map(\.message)
+            guard !faults.isEmpty else { return }
+            let details = faults.map(Self.fault)
             let days = faults.compactMap { $0["missingBefore"]?.string }
             if days.count == faults.count, let day = days.max() {
                 let command: Message =
@@ -226,9 +204,12 @@ struct DisclosureCommand: ParsableCommand {
             let marks = page.marks.compactMap { KeptMark($0) }
             guard marks.count == page.marks.count else { throw CommandError(KhoError.brokenAnswer("marks")) }
             let byLog = Dictionary(grouping: marks, by: \.mark.log)
+            let copied: [String] = marks.filter { copy.logs.contains($0.mark.log) }.map(\.mark.node)
             for log in byLog.keys.sorted() where !copy.logs.contains(log) {
                 let node = byLog[log]?.last?.mark.node ?? ""
-                StandardStreams.warn("the copy has no file of the log \(Hex.encode(log)) of \(node)")
+                let finding: Message = "the copy has no file of the log \(Hex.encode(log)) of \(node)"
+                // A copy is one node's, and need not have the logs of others.
+                if copied.contains(node) { StandardStreams.doubt(finding) } else { StandardStreams.warn(finding) }
             }
             let keptFrom = LocalDay(rawValue: Int32(clamping: page.keptFrom))
             return .of(copy, keptFrom: keptFrom, isCopy: true, gaps: known) { log, position in
@@ -245,16 +226,16 @@ struct DisclosureCommand: ParsableCommand {
             return .object((row.members ?? []).map { .init($0.name, mended[$0.name] ?? $0.value) })
         }
 
-        private static func warnOfCopy(_ row: Document) {
+        private static func judgeCopy(_ row: Document) {
             if let file = row["partialFile"]?.string {
                 StandardStreams.warn(
                     "\(file) lacks lines that its compressed form has: read only the .gz of such files")
             }
             guard let later = row["laterMarks"]?.int, later > 0, let log = row["log"]?.string else { return }
             if let end = row["copyEnds"]?.string {
-                StandardStreams.warn("the copy of the log \(log) ends at \(end); later marks not in it: \(later)")
+                StandardStreams.doubt("the copy of the log \(log) ends at \(end); later marks not in it: \(later)")
             } else {
-                StandardStreams.warn("the copy of the log \(log) has no line; later marks not in it: \(later)")
+                StandardStreams.doubt("the copy of the log \(log) has no line; later marks not in it: \(later)")
             }
         }
 
@@ -274,7 +255,7 @@ struct DisclosureCommand: ParsableCommand {
                     .init("CHECKED", "markedBytes", .bytes), .init("NO MARK YET", "unmarkedBytes", .bytes),
                     .init("EXPIRED MARKS", "expiredMarks", .count), .init("KEPT FROM", "keptFrom"),
                     .init("FILE", "file"), .init("PROBLEM", "problem", .words),
-                ])
+                ], completeness: Completeness(gaps.completeness.reasons))
         }
     }
 

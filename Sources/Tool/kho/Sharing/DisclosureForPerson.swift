@@ -66,29 +66,15 @@ extension DisclosureCommand.Search {
         let document = shown.document(
             period: period, unsearched: archived?.unsearched ?? unsearched,
             losses: archived?.losses ?? gaps.filter(\.isFinal).map(\.reason), isOfCopy: copy != nil && archived == nil,
-            at: WallClock.now())
+            search: gaps.completeness, at: WallClock.now())
         try output.write(document, data: shown.report(gaps: gaps))
-        UnsearchedDataset.warn(of: shown.withoutPerson.map(\.code))
-        for (code, count) in shown.unlisted.sorted(by: { $0.key < $1.key }) {
-            StandardStreams.warn("dataset \(code) is not listed; lines that are left out of the answer: \(count)")
-            StandardStreams.tell("  kho disclosure search --person \(shell: person.text) --dataset \(code)")
-        }
-        if !shown.unlisted.isEmpty {
-            StandardStreams.note("to include a dataset, apply it with listed: true and repeat the command")
-        }
-        for (code, count) in shown.earlier.sorted(by: { $0.key < $1.key }) {
-            StandardStreams.warn(
-                "an earlier dataset had the code \(code); lines that are left out of the answer: \(count)")
-            StandardStreams.tell("  kho disclosure search --person \(shell: person.text) --dataset \(code)")
-        }
-        let hasLines: Bool = !(shown.entries.isEmpty && shown.unlisted.isEmpty && shown.earlier.isEmpty)
-        if !hasLines, gaps.isEmpty {
+        UnsearchedDataset.advise(on: shown.withoutPerson)
+        if shown.isUnmatched, gaps.isEmpty {
             StandardStreams.warn(
                 "nothing in the log has this number: nobody read it, or it is not written as in the records")
         }
         for node in undecided where !gaps.contains(where: { $0.isFinal && $0.node == node }) {
             StandardStreams.note("if \(node) was a storage node, it showed no records: add --was-storage \(node)")
         }
-        try Self.check(gaps, isFinal: archived != nil)
     }
 }

@@ -7,6 +7,7 @@ import Cryptography
 import KhoClient
 import Localization
 import Records
+import Reports
 
 extension DisclosureCommand {
     /// `kho disclosure report`
@@ -42,7 +43,8 @@ extension DisclosureCommand {
             output.print(
                 Report(
                     schema: "kho.disclosure.report/1", body: body, rows: "usage",
-                    columns: groups.map { Table.Column($0.uppercased(), $0) } + columns))
+                    columns: groups.map { Table.Column($0.uppercased(), $0) } + columns,
+                    completeness: Completeness(uncounted: warnings)))
         }
 
         /// As many sums as fit a frame with the longest codes.
@@ -56,12 +58,7 @@ extension DisclosureCommand {
             guard try !access.isConsumer() else {
                 let request = MonthRequest(month: self.period)
                 let list = try await StewardPort(access).call(.usage, request.document, as: UsageList.self)
-                let gaps: [Message] = (list.gaps ?? []).map(Message.relayed)
-                for gap in gaps { StandardStreams.warn(gap) }
-                guard period.includesToday else { return (list.usage, gaps) }
-                let note: Message = "reads of the last ten minutes may not be counted yet"
-                StandardStreams.note(note)
-                return (list.usage, gaps + [note])
+                return (list.usage, Completeness.uncounted(in: self.period, gaps: list.gaps, at: WallClock.now()))
             }
             let logs = try await nodes.logs()
             let warnings = try await logs.prepareStatistics(of: period.start..<period.end)
@@ -117,7 +114,7 @@ extension DisclosureCommand {
         func run() async throws {
             let period = try Period(period, mayBeQuarter: true)
             let logs = try await nodes.logs()
-            if period.includesToday { await logs.markNow() }
+            let unmarked: [Message] = period.includesToday ? await logs.markNow().warnings : []
             let marks = try await logs.marks(MarksRequest(since: period.start, until: period.end)).marks
             let rows = marks.map { mark -> Document in
                 [
@@ -133,7 +130,7 @@ extension DisclosureCommand {
                 columns: [
                     .init("TIME", "time", .time), .init("NODE", "node"), .init("FILE", "file"),
                     .named("BYTES", "bytes"), .named("SHA-256", "sha256"),
-                ])
+                ], completeness: Completeness(unmarked))
             let hash = SHA256.digest(of: Array(report.rendered(.csv).utf8)).description
             report.body = .object(members + [.init("sha256", .string(hash))])
             output.print(report)

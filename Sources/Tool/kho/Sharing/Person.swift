@@ -41,9 +41,7 @@ struct PersonCommand: AsyncParsableCommand {
         var held = HeldData(person: person, caseNumber: caseNumber, visible: visible, listed: listed)
         await held.read(by: client, ReadOptions(context: RequestContext(purpose: purpose, caseNumber: caseNumber)))
         try output.write(held.document(at: WallClock.now()), data: held.report(as: report.output.output))
-        UnsearchedDataset.warn(of: held.unsearchedCodes)
         if held.isUnmatched { PersonNumber.warnOfNoMatch() }
-        if let failure = held.failure { throw failure }
     }
 }
 

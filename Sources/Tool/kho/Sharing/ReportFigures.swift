@@ -110,7 +110,10 @@ extension ReportCommand {
             }
             let request = MonthRequest(month: month, agency: selection.agency)
             var statistics = try await port.call(.sharing, request.document, as: SharingStatistics.self)
-            // The warnings have the same gaps, with their causes.
+            // An administrator has the same gaps already, with their causes.
+            if port.administration == nil {
+                warnings = Completeness.uncounted(in: month, gaps: statistics.gaps, at: WallClock.now())
+            }
             statistics.gaps = nil
             let body = (statistics.document.members ?? []) + [.init("warnings", warnings.map(\.description).document)]
             let members = [
@@ -118,8 +121,7 @@ extension ReportCommand {
                 "refused", "late",
             ]
             try output.write(
-                ReportDocument(statistics, in: output.language).lacking(
-                    warnings.map { "Reads may be missing: \($0)." }),
+                ReportDocument(statistics, in: output.language).lacking(Completeness(uncounted: warnings)),
                 data: ReportCommand.data("sharing", .object(body), rows: "owners", members))
         }
     }
