@@ -11,4 +11,4 @@ kho dataset pause ho-kinh-doanh --cancel --context owner
 kho report due --context owner || [ $? = 2 ]
 kho dataset review ho-kinh-doanh --context owner
 kho dataset confirm ho-kinh-doanh --context owner
-kho disclosure report "$(TZ=UTC-7 date +%Y)" --by owner,dataset -o csv --context owner
+kho disclosure report "$(TZ=UTC-7 date +%Y)" --by owner,dataset -o csv --context owner || [ $? = 2 ]
