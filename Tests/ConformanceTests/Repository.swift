@@ -45,6 +45,9 @@ struct ConformanceFailure: Error, CustomStringConvertible {
         [consensus]
         tick_milliseconds = 20
 
+        [backup]
+        required = false
+
         """
 
     init() async throws {

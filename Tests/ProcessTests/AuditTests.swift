@@ -138,7 +138,7 @@ extension ProcessTests {
         #expect(!refused.isEmpty && Set(refused.map { $0["node"]?.string ?? "" }).count == refused.count, "\(refused)")
 
         // `kho audit` has them all, whichever node answered.
-        let listed = try await world.succeed(["audit", "--since", "1h", "--by", "operations/admin", "-o", "json"])
+        let listed = try await world.run(["audit", "--since", "1h", "--by", "operations/admin", "-o", "json"]).output
         let trail = try JSONReader.document(Array(listed.utf8), file: "audit")["acts"]?.array ?? []
         let ofAgreement = trail.filter { $0["target"]?.string == "agreement g-\(mark)" }
         #expect(ofAgreement.map { $0["command"] } == ["suspend", "approve", "revoke"])

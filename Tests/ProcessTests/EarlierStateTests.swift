@@ -36,8 +36,9 @@ import Testing
         #expect(told.output.contains("q1 started from a copy"))
         // A storage node shows no records. It tells of reads only if its archive has kept the lost history.
         if putBack.hasPrefix("rm") { #expect(!told.output.contains("n1 started from a copy")) }
-        let audit: String = try user.expect(user.run("audit")).errors
-        for node in ["n1", "q1"] { #expect(audit.contains("\(node) started from a copy")) }
+        let audit: CommandResult = try user.run("audit")
+        #expect(audit.status == 2)
+        for node in ["n1", "q1"] { #expect(audit.errors.contains("\(node) started from a copy")) }
         try user.expect(user.run("disclosure", "verify"))
         #expect(try !user.run("cluster", "health").output.contains("DISCLOSURES"))
     }
@@ -90,7 +91,9 @@ import Testing
         let fill: String = #"cat /dev/zero >> "$0.other" || true"#
         func warnings() throws -> String {
             let year = String(CalendarDate(day: LocalDay(at: WallClock.now()).rawValue).text.prefix(4))
-            return try user.expect(user.run("disclosure", "report", year)).errors
+            let report: CommandResult = try user.run("disclosure", "report", year)
+            #expect(report.status == (report.errors.isEmpty ? 0 : 2), "\(report.errors)")
+            return report.errors
         }
         _ = try restart(after: "true")
         #expect(try !warnings().contains("gap"))

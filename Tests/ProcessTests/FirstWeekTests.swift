@@ -56,7 +56,7 @@ extension ProcessTests {
         #expect(try user.run("scan", "d", "-o", "csv", "--context", "owner").errors.contains("formulas"))
         #expect(try user.run("scan", "d", "-o", "csv", "--bom", "--context", "owner").output.contains("k,'@a"))
         let search: CommandResult = try user.run("disclosure", "search", "--person", "1", "-o", "json")
-        #expect(search.errors.contains("were not searched: d"))
+        #expect(search.errors.contains("no member person: d"))
         #expect(search.output.contains(#""withoutPerson": [{"dataset":"d""#))
 
         let (client, administration): (String, String) = ("localhost:\(user.port)", "localhost:\(user.port + 5)")

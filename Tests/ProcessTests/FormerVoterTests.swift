@@ -34,7 +34,7 @@ extension ProcessTests {
             return try socket.answer().text.contains("refused by other nodes")
         }
         let old = try cluster.run(["member", "list", "--admin-endpoints", node.adminAddress])
-        #expect(old.status == 0 && old.errors.contains("its list may be old"), "\(old.errors)")
+        #expect(old.status == 2 && old.errors.contains("its list may be old"), "\(old.errors)")
         #expect(try !cluster.run(["member", "list"]).errors.contains("may be old"))
 
         // Without a quorum a dry run ends as its command does; without any cluster it checks the syntax.

@@ -18,7 +18,7 @@ extension ProcessTests {
             try small.cluster.makeConsumer(agency: "so", system: "app", name: "app")
             for name in ["n1", "n2"] { try small.cluster.start(name, arguments: ["--known-level", knownLevel]) }
             try await small.form()
-            try await small.apply(Self.citizens)
+            try await small.apply(knownLevel == "2" ? Self.citizens : Self.listedCitizens)
             try await small.succeed(["put", "dan", "KEY-1", "number=NO-1"], as: "app")
         } catch {
             small.end()
@@ -48,9 +48,9 @@ extension ProcessTests {
         try cluster.start(query.name)
         try await read()
         try await small.succeed(Self.answer)
-        try await small.expect(["disclosure", "report", month], 0, "n2 ended before it had written its last counts")
-        try await small.expect(["report", "sharing", month], 0, "(incomplete)")
-        try await small.expect(["disclosure", "report", month], 0, "there may be a gap", as: "app")
+        try await small.expect(["disclosure", "report", month], 2, "n2 ended before it had written its last counts")
+        try await small.expect(["report", "sharing", month], 2, "(incomplete)")
+        try await small.expect(["disclosure", "report", month], 2, "there may be a gap", as: "app")
 
         // The log's disk is lost, and a copy of the open file is put back.
         try shell("mkdir copy; cp $(ls disclosures/*.jsonl | tail -n 1) copy")
@@ -90,7 +90,7 @@ extension ProcessTests {
         try await small.succeed(Self.record)
         try await small.succeed(Self.verify)
         try await small.expect(Self.answer, 2, "no node answers for the log")
-        try await small.expect(["audit"], 0, "acts of n2 may be missing")
+        try await small.expect(["audit"], 2, "acts of n2 may be missing")
         try await wait(for: "the end of the alarm for the missing files", seconds: 40, saying: { "" }) {
             try !cluster.command(["node", "status", query.adminAddress]).contains("DISCLOSURES")
         }
@@ -125,7 +125,8 @@ extension ProcessTests {
         try small.cluster.start("n1")
         try await small.succeed(["cluster", "upgrade", "--yes"])
         try await small.expect(Self.answer, 2, "a level without the disclosure log")
-        for check in [Self.verify, ["audit"]] { try await small.expect(check, 0, "a level without the disclosure log") }
+        try await small.expect(Self.verify, 0, "a level without the disclosure log")
+        try await small.expect(["audit"], 2, "a level without the disclosure log")
     }
 
     @Test func theAuditHasTheTermsOfBothPortsAndMissesATruncatedFile() async throws {
@@ -141,7 +142,7 @@ extension ProcessTests {
         try await small.expect(["audit", "-o", "json"], 0, #""complete": true"#)
         let file: String = try small.query.dataFolder + "/audit.jsonl"
         _ = try ChildProcess.run("/usr/bin/truncate", ["-s", "0", file])
-        try await small.expect(["audit", "--since", "1h"], 0, "n2 may be missing: its audit files lack the acts 1 to ")
+        try await small.expect(["audit", "--since", "1h"], 2, "n2 may be missing: its audit files lack the acts 1 to ")
     }
 }
 

@@ -245,19 +245,18 @@ import Testing
         let erase: String = "delete people k1 --erase --yes --context "
         #expect(try kho(erase + "reader", status: 77).errors.contains("nothing was deleted"))
         let mistyped: String = "delete people k2 --erase --yes --context owner"
-        #expect(try kho(mistyped + " --if present", status: 1).errors.contains("nothing was erased"))
-        for result in [try kho(mistyped + " --dry-run"), try kho(mistyped)] {
-            #expect(result.errors.contains("may be mistyped"))
-            #expect(result.errors.contains("kho person") && !result.errors.contains("is erased"))
-            #expect(result.output.contains("had no record with this key"))
+        for options in ["", " --dry-run", " --if present"] {
+            let refusal: String = try kho(mistyped + options, status: 1).errors
+            #expect(refusal.contains("nothing was erased") && refusal.contains("kho person"))
         }
+        #expect(try kho(mistyped + " --if absent").output.contains("had no record with this key"))
         #expect(try kho(erase + "owner --dry-run").output.contains("Nothing was erased"))
         let remains: [Document] = try json(erase + "owner -f answer.html")["remains"]?.array ?? []
         let bases: [Document?] = ["configured", "configured", "configured", "assumed", "assumed", "unknown", "unknown"]
         #expect(remains.map { $0["basis"] } == bases)
         #expect(try kho(mistyped + " -f answer.html", status: 64).errors.contains("nothing was deleted"))
         #expect(try Files.text(file("answer.html")).contains(#require(remains.first?["lastDay"]?.string)))
-        let again: Document = try json(erase + "owner")
+        let again: Document = try json(erase + "owner --if absent")
         #expect(["erased", "existed"].map { again[$0] } == [true, false])
         #expect(try kho(erase + "owner --if absent --language vi").output.contains("Xóa hẳn"))
 
@@ -271,6 +270,7 @@ import Testing
 
     @Test func theAnswerPromisesNothingOfAnArchiveThatLacksTheErasure() throws {
         try register()
+        try kho("put people k1 so=s1 --context owner")
         let (erase, promise): (String, String) = ("delete people k1 --erase --yes --context owner", "not bring it back")
         let stored: Document = try json(erase)
         #expect(stored["gone"]?.array?.last?.string?.contains(promise) == true)
@@ -284,7 +284,7 @@ import Testing
             rename(pieces, file("pieces-\(attempt)"))
             if symlink(user.path + "/n1.toml", pieces) == 0 { break }
         }
-        let stalled: CommandResult = try kho(erase, status: 2)
+        let stalled: CommandResult = try kho(erase + " --if absent", status: 2)
         #expect(stalled.errors.contains("the archive of n1 is behind"))
         #expect(stalled.output.contains("may bring the record back"))
         #expect(!stalled.output.contains(promise))
@@ -292,7 +292,7 @@ import Testing
 
     @Test func noDayIsPromisedWhileRewritesFailOrLackRoom() throws {
         try register()
-        let erase: String = "delete people k1 --erase --dry-run --context owner"
+        let erase: String = "delete people k1 --erase --if absent --dry-run --context owner"
         // A folder in its place keeps the rewrite from writing this file.
         let obstacle: String = user.path + "/n1/data/state/rewritten"
         try Files.makeFolder(obstacle)

@@ -102,7 +102,8 @@ enum Mounting {
         let key = folder + "/backup.key"
         try cluster.command(["node", "backup-key", key])
         cluster.placement = { _ in .init(metricsPort: HeldPort.forGood(1)[0]) }
-        try makeNodes(storage: 3, query: 1, configuration: Self.configuration + "\n[backup]\nkey = \"\(key)\"\n")
+        let backup = "\n[backup]\nkey = \"\(key)\"\nrequired = false\n"
+        try makeNodes(storage: 3, query: 1, configuration: Self.configuration + backup)
         try makeParties()
         for node in cluster.nodes { try start(node.name) }
         _ = try await succeed(["init"], within: 30)

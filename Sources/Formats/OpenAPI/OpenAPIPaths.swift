@@ -201,7 +201,8 @@ extension OpenAPIDocument {
             .init(
                 "delete",
                 Self.operation(
-                    "deleteRecord", "Delete the record, if there is one", [match, erase, Self.archiveWait], done)),
+                    "deleteRecord", "Delete the record, if there is one", [match, erase, Self.archiveWait, none],
+                    done)),
         ]
     }
 

@@ -145,7 +145,9 @@ extension OpenAPIStewardship {
         return [
             object("Duties", ["time": number, "index": number, "rules": truth, "duties": list(of: "Duty")]),
             object("Duty", duty, details),
-            object("Usage", ["month": text, "usage": list(of: "UsageSum")], ["agencies": list(of: "AgencyName")]),
+            object(
+                "Usage", ["month": text, "usage": list(of: "UsageSum")],
+                ["agencies": list(of: "AgencyName"), "complete": truth, "reasons": texts]),
             object("AgencyName", ["code": text, "name": text]),
             object("UsageSum", sum),
         ]

@@ -31,9 +31,11 @@ struct OpenAPIStewardship {
             let item: Document = ["post": post(verb)]
             paths.append(.init("/datasets/{dataset}/\(verb.word)", OpenAPIService.withDatasetParameter(item)))
         }
+        let usage: String = "Who has read the agency's datasets"
+        let sums: Document = Part.answer(usage, "application/json", Part.reference("Usage"))["200"] ?? .null
         return paths + [
             .init("/due", ["get": Self.get("getDue", "What the steward's agency has to do", [within], "Duties")]),
-            .init("/usage", ["get": Self.get("getUsage", "Who has read the agency's datasets", [month], "Usage")]),
+            .init("/usage", ["get": Part.operation("getUsage", usage, [month], ["200": sums, "203": sums])]),
             .init(
                 "/agency", ["get": Self.get("getAgency", "The steward's agency and its datasets", [after], "Agency")]),
             .init("/preview", ["post": Self.preview]),

@@ -25,8 +25,8 @@ struct Kho: ParsableCommand {
         \(HelpLayout.connectionHint)
 
         Results are written to the standard output, messages to the standard error.
-        Exit status: 0 success, 1 failure, 2 a check failed, 64 wrong usage, 65 wrong data, 69 no node or no quorum answers, \
-        70 internal error, 75 try again, 77 permission denied, 78 wrong configuration.
+        Exit status: 0 success, 1 failure, 2 a check failed or the result is incomplete, 64 wrong usage, 65 wrong data, \
+        69 no node or no quorum answers, 70 internal error, 75 try again, 77 permission denied, 78 wrong configuration.
 
         kho help KHO-2003 explains an error by its number. Texts are in Vietnamese with KHO_LANG=vi or a Vietnamese locale, in English with KHO_LANG=en.
 
@@ -87,7 +87,7 @@ enum Main {
             } else {
                 try command.run()
             }
-            guard CommandResult.completeness.isComplete else { throw ExitCode(ExitStatus.checkFailed.rawValue) }
+            if !CommandResult.completeness.isComplete { throw ExitCode(ExitStatus.checkFailed.rawValue) }
         } catch {
             Ending.end(with: error)
         }

@@ -64,9 +64,9 @@ import Testing
 
     private func expectLines(for rows: [[String]], of register: RandomRegister, purpose: String) throws {
         let logs = office.cluster.queryNodes[0].folder + "/disclosures"
-        let found = try office.cluster.command([
+        let found = try office.cluster.run([
             "disclosure", "search", "--files", logs, "--dataset", register.code, "-o", "json",
-        ])
+        ]).output
         let lines = try JSONReader.document(Array(found.utf8), file: "").members?.flatMap { $0.value.array ?? [] } ?? []
         let own = lines.map { JSONWriter.compact($0) }.filter { line in
             ["Cán bộ health", purpose, "7/HS"].allSatisfy { line.contains($0) }

@@ -79,7 +79,7 @@ examples 'issuer deactivate'
 examples 'issuer activate'
 examples 'issuer delete'
 
-examples person
+examples person 2
 examples 'catalogue find'
 examples 'agreement propose'
 examples 'agreement refuse'
@@ -119,7 +119,7 @@ examples audit
 examples requests
 examples 'cluster configure'
 examples 'node rewrite'
-examples 'node drain'
+examples 'node drain' 2
 examples 'node resume'
 examples 'node rebuild'
 examples 'cert client'

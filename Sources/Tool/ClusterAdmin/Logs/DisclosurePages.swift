@@ -1,6 +1,7 @@
 import Console
 import Core
 import JSON
+import Reports
 
 /// The lines that a search finds as text, piece by piece, so that memory does not grow with their number.
 package struct DisclosurePages {
@@ -8,7 +9,8 @@ package struct DisclosurePages {
     private let columns: [Table.Column]
     private let terminal = Terminal.current()
     private var widths: [Int]?
-    private var isEmpty = true
+    /// Whether no line was found.
+    package private(set) var isEmpty = true
     private var csv: CSVOutput
 
     /// Cells of CSV that a spreadsheet would take for formulas.
@@ -59,14 +61,16 @@ package struct DisclosurePages {
         }
     }
 
-    /// Returns the text that comes after the last line.
+    /// Returns the text that comes after the last line, and adds the gaps to the command's result.
     ///
     /// - Parameter more: further members of JSON and YAML.
     package mutating func end(gaps: [LogGap], more: [Document.Member] = []) -> String {
-        let members: [Document.Member] = gaps.members + more
+        let whole: Completeness = CommandResult.add(gaps.completeness)
+        let members: [Document.Member] = whole.members + gaps.members + more
         switch format {
         case .table:
-            return isEmpty ? Table(columns: columns, rows: []).page(&widths, colours: terminal.coloursOutput) : ""
+            return (isEmpty ? Table(columns: columns, rows: []).page(&widths, colours: terminal.coloursOutput) : "")
+                + whole.lines(on: terminal)
         case .csv: return isEmpty ? opening() : ""
         case .json:
             let rest = members.map { ",\n  \"\($0.name)\": \(JSONWriter.compact($0.value))" }

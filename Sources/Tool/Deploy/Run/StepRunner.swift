@@ -51,7 +51,7 @@ struct StepRunner {
             try await waitForAnswers(of: machines.map(\.node.admin))
             try await waitUntilWorking([])
             let learners = machines.flatMap { ["--learner", $0.node.admin.description] }
-            try kho(["member", "add"] + learners + (isTrial ? ["--trial"] : []))
+            try kho(["member", "add"] + learners + (isTrial ? ["--trial"] : []), mayBeIncomplete: true)
             try await waitUntilWorking([name])
         case .promote(let name):
             try await waitUntilWorking([name])
@@ -75,7 +75,9 @@ struct StepRunner {
     }
 
     /// Runs a command of `kho` for the cluster. It speaks for itself, and may ask.
-    func kho(_ words: [String]) throws {
+    /// - Parameter mayBeIncomplete: the command prints only when it has acted, and later steps must follow even if its
+    ///   result is incomplete.
+    func kho(_ words: [String], mayBeIncomplete: Bool = false) throws {
         let reach = secrets.reach(members)
         let options = [
             ("--admin-endpoints", reach.adminEndpoints?.joined(separator: ",")), ("--cert", reach.certificate),
@@ -83,7 +85,11 @@ struct StepRunner {
         ]
         let line = [InstalledPrograms.own] + words + options.flatMap { [$0.0, $0.1 ?? ""] }
         let program = try Program(line, sharing: .errorsAndInput)
-        guard program.wait() == 0 else { throw CommandError.failedStep(on: nil, program) }
+        guard program.wait() != 0 else { return }
+        guard mayBeIncomplete, program.status == ExitStatus.checkFailed.rawValue, !program.output.isEmpty else {
+            throw CommandError.failedStep(on: nil, program)
+        }
+        StandardStreams.doubt(.verbatim((["kho"] + words.prefix(2)).joined(separator: " ")))
     }
 
     // MARK: Machines
@@ -96,7 +102,7 @@ struct StepRunner {
                 StandardStreams.note("\(machine.name) has its disclosure log back from the archive")
             }
             guard report.has("incomplete") else { continue }
-            StandardStreams.warn("\(machine.name) may lack disclosure logs that the archive has")
+            StandardStreams.doubt("\(machine.name) may lack disclosure logs that the archive has")
             for line in program.lastErrors.suffix(4) { StandardStreams.tell("  \(line)") }
         }
     }
@@ -224,7 +230,7 @@ struct StepRunner {
             let path = "\(folder.path)/\(name).crt"
             try FileAccess.replace(path, Array(successor.certificate.pem.utf8), mode: 0o600)
             try await waitUntilInUse(successor)
-            try kho(["cert", "revoke", "--older-than", path])
+            try kho(["cert", "revoke", "--older-than", path], mayBeIncomplete: true)
         }
     }
 

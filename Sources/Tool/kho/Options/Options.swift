@@ -3,6 +3,7 @@ import ClusterAdmin
 import Configuration
 import Console
 import Recovery
+import Reports
 import Tabular
 import Transfer
 
@@ -21,8 +22,13 @@ struct OutputOptions: ParsableArguments {
         guard !bom || output == .csv else { throw ValidationError("--bom is for CSV: add -o csv") }
     }
 
+    /// Prints the answer with every doubt that has arisen, so a command knows its doubts before it prints.
     func print(_ report: Report) {
-        guard output == .csv else { return StandardStreams.write(report.rendered(output, on: Terminal.current())) }
+        var report: Report = report
+        let whole: Completeness = CommandResult.add(report.completeness ?? Completeness())
+        if report.completeness != nil || !whole.isComplete { report.completeness = whole }
+        let lines: String = output == .table ? whole.lines(on: .current()) : ""
+        guard output == .csv else { return StandardStreams.write(report.rendered(output, on: .current()) + lines) }
         var csv = CSVOutput(on: Terminal.current(), isForSpreadsheet: bom)
         StandardStreams.write(report.csv(by: &csv))
         CSVOutput.warn(ofFormulas: csv.formulas)
