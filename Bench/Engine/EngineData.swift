@@ -1,6 +1,7 @@
 import Access
 import Catalogue
 import Core
+import Gate
 import Glibc
 import LMDB
 import Records
@@ -103,6 +104,13 @@ package final class EngineData {
 
     /// Raises the state, which begins at the first level, to the newest.
     func raiseLevel() throws { try feed.apply(.level(.newest, actor: Self.administrator)) }
+
+    /// Applies the claims of a node, and has it take up its shares of daily limits.
+    func reserveShares(_ keeper: ShareKeeper) throws {
+        var keeper: ShareKeeper = keeper
+        for command in try keeper.claims() { try feed.apply(command) }
+        guard try keeper.claims().isEmpty else { throw EngineError("a share was not granted") }
+    }
 
     /// From now on the dataset keeps its changes. Needs `raiseLevel`.
     func keepChanges() throws { try feed.change(.dataset, ["code": "things", "changes": true]) }

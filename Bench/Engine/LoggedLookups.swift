@@ -47,11 +47,18 @@ final class LoggedLookups: OutboxDelegate {
         var options = DisclosureLog.Options(folder: data.folder + "/disclosures", node: "q1")
         options.wallClock = { 1_000 }
         (store, self.systems, log) = (data.store, systems, DisclosureLog(options))
-        gate = DisclosureGate(log: log, charges: DailyCharges(), backlogBytesMax: .max) { [mailbox] task in
+        let charges = DailyCharges()
+        gate = DisclosureGate(log: log, charges: charges, backlogBytesMax: .max) { [mailbox] task in
             mailbox.task.withLock { $0 = task }
             mailbox.bell.ring()
         }
         outbox.delegate = self
+        // Without a share these are refused, and ask for one. The first share of each system lasts for the whole run.
+        try store.withReadView { view throws(StoreError) in
+            for request in requests.prefix(2 * Self.batch) { _ = try? lookUp(request, on: 1, view) }
+        }
+        gate.commit()
+        try data.reserveShares(ShareKeeper(charges: charges, log: log, store: store))
     }
 
     /// Closes the log.

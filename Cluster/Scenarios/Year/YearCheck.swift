@@ -25,7 +25,7 @@ package struct YearCheck {
             }
     }
 
-    /// The nodes that have shown more than this under the daily limit. At worst each shows the whole limit.
+    /// The nodes that have shown more than this under the daily limit. A failover may forget the shares of others.
     package func excess(over limit: Int) -> [String] {
         let rows: [Reading.Row] = history.readings.filter { $0.kind == .limited }.flatMap(\.rows)
         return Dictionary(grouping: rows) { logs.node(of: $0.disclosure) ?? "" }.filter { $0.value.count > limit }

@@ -27,6 +27,11 @@ extension GatedRead {
         }
         guard !gate.hasBacklog else { throw .error(WireError(.throttled, retryAfterMilliseconds: 50)) }
         guard try gate.recordsLeft(by: plan, view) != 0 else { throw .error(gate.limitReached(pausedUntil: nil)) }
+        let lacksShare: Bool
+        do throws(StoreError) { lacksShare = try gate.batch.limits.asksForShare(of: plan, view) } catch {
+            throw .store(error)
+        }
+        guard !lacksShare else { throw gate.noShare }
 
         var line = DisclosureLine(askedBy: plan, attribution, in: plan.usageKey.dataset, write.opcode, view)
         let rights = plan.rightIndices(for: plan.lookup).map { personal.rights[$0] }
@@ -66,9 +71,9 @@ extension DisclosureGate {
         guard let personal = plan.personal, personal.isLimited else { return nil }
         var left: [String: UInt32] = [:]
         for grant in plan.grants {
-            guard let code = grant.account, let limit = grant.recordsADay else { continue }
+            guard let code = grant.account, grant.recordsADay != nil else { continue }
             do throws(StoreError) {
-                left[code] = limit - min(limit, UInt32(clamping: try batch.limits.charged(to: code, view)))
+                left[code] = UInt32(clamping: try batch.limits.left(of: code, view))
             } catch { throw .store(error) }
         }
         // The first agreement to run out for which no other stands in.

@@ -3,7 +3,7 @@ import Core
 import Disclosures
 import Store
 
-/// Enforces `recordsADay` on one event loop, from this process's charges and the marks of all others.
+/// Enforces `recordsADay` on one event loop, from this process's charges and the shares and marks of all others.
 final class DailyLimits {
     /// What a turn reads once from the log.
     struct Turn: Equatable {
@@ -12,26 +12,53 @@ final class DailyLimits {
         let logs: [UInt64]
         /// The rows of `DisclosureLog.chargedAtOpening`. They only grow while `logs` stay the same.
         let openingRows: Int
+
+        init(_ log: DisclosureLog) {
+            day = LocalDay(at: log.now)
+            logs = log.numbers
+            openingRows = log.chargedAtOpening.count
+        }
     }
 
     /// All that the charges of other processes depend on.
     struct Version: Equatable {
         let turn: Turn
         let index: LogIndex
+        let overdue: UInt64
+    }
+
+    /// How many records this process may charge to an account today.
+    struct Allowance {
+        /// What other processes leave of the limit now, and once they have given back what they have not used.
+        let free: UInt64, attainable: UInt64
+        /// Whether the process needs a share. Otherwise it knows of the others only by their marks.
+        let isShared: Bool
+
+        /// How many it may have charged without waiting for the keeper.
+        func end(of share: HeldShare) -> UInt64 { isShared ? min(free, share.cap) : free }
+
+        /// Whether the share is used up, and the limit is not. Then the keeper will claim more.
+        func asks(for share: inout HeldShare) -> Bool {
+            guard share.charged >= end(of: share), share.charged < attainable else { return false }
+            share.isNeeded = true
+            share.due = 0
+            return true
+        }
     }
 
     let charges: DailyCharges
+    /// Whether the last charge that was refused has met the end of a share, and not that of a limit.
+    private(set) var lacksShare: Bool = false
     private let log: DisclosureLog
     @exclusivity(unchecked) private var currentTurn: Turn?
-    /// What other processes have charged to agreements.
-    private var elsewhere: (version: Version?, records: [String: UInt64]) = (nil, [:])
+    /// By account.
+    private var known: (version: Version?, allowances: [String: Allowance]) = (nil, [:])
+    private var opening: (turn: Turn?, records: [String: UInt64]) = (nil, [:])
 
     init(log: DisclosureLog, charges: DailyCharges) { (self.log, self.charges) = (log, charges) }
 
-    private var today: LocalDay { LocalDay(at: log.now) }
-
     private var turn: Turn {
-        let turn: Turn = currentTurn ?? Turn(day: today, logs: log.numbers, openingRows: log.chargedAtOpening.count)
+        let turn: Turn = currentTurn ?? Turn(log)
         currentTurn = turn
         return turn
     }
@@ -40,72 +67,106 @@ final class DailyLimits {
     func endTurn(charging uncharged: [(line: Int, account: Int)], of lines: LineBatch) {
         currentTurn = nil
         guard !uncharged.isEmpty else { return }
-        charges.update(on: today) { records in
-            for (line, account) in uncharged { records[account] &+= lines.charge(of: line) }
+        charges.update(on: LocalDay(at: log.now)) { day in
+            for (line, account) in uncharged { day[account].charged &+= lines.charge(of: line) }
         }
     }
 
     /// Returns `LoggedRead.allowances`. They are computed again only for another `Version`.
-    func allowances(of plan: LoggedPlan, _ view: borrowing ReadView) throws(StoreError) -> [UInt64?] {
+    func allowances(of plan: LoggedPlan, _ view: borrowing ReadView) throws(StoreError) -> [Allowance?] {
         guard plan.personal.isLimited else { return [] }
-        let version: Version = Version(turn: turn, index: view.state.position.index)
+        let version: Version = version(turn, view)
         if let known = plan.allowances, known.version == version { return known.records }
-        if elsewhere.version != version { elsewhere = (version, [:]) }
-        var allowances: [UInt64?] = []
-        for right in plan.personal.rights {
-            guard let code = right.account, let limit = right.recordsADay.map(UInt64.init) else {
-                allowances.append(nil)
-                continue
-            }
-            if elsewhere.records[code] == nil { elsewhere.records[code] = try marked(to: code, on: turn.day, view) }
-            allowances.append(limit - min(limit, elsewhere.records[code] ?? 0))
+        let allowances: [Allowance?] = try plan.personal.rights.map { right throws(StoreError) in
+            guard let code = right.account, right.recordsADay != nil else { return nil }
+            return try allowance(of: code, version, view)
         }
         plan.allowances = (version, allowances)
         return allowances
     }
 
-    /// Whether more than a tenth of each of the plan's limits is left, also after the largest lookup. A dropped frame
-    /// stays charged, and must not cost a consumer its last records. Call it between turns.
+    private func version(_ turn: Turn, _ view: borrowing ReadView) -> Version {
+        Version(turn: turn, index: view.state.position.index, overdue: charges.overdue.load(ordering: .relaxed))
+    }
+
+    private func allowance(of code: String, _ version: Version, _ view: borrowing ReadView) throws(StoreError)
+        -> Allowance
+    {
+        let turn: Turn = version.turn
+        if known.version != version { known = (version, [:]) }
+        if let allowance = known.allowances[code] { return allowance }
+        if opening.turn != turn { opening = (turn, log.opening(on: turn.day)) }
+        let (shares, before) = (try view.shares(of: code, on: turn.day), opening.records[code] ?? 0)
+        let isShared: Bool = view.catalogue.level.sharesLimits
+        // A share belongs to one log, so that of a log which this process has left counts as another node's.
+        let own: [UInt64] = isShared ? turn.logs.suffix(1) : turn.logs
+        let allowance = Allowance(
+            free: shares.free(for: own).less(before),
+            attainable: shares.attainable(for: own, overdue: LogIndex(version.overdue)).less(before), isShared: isShared
+        )
+        known.allowances[code] = allowance
+        return allowance
+    }
+
+    /// Whether the largest lookup fits each of the plan's shares, and leaves more than a tenth of each limit. A dropped
+    /// frame stays charged, and must not cost a consumer its last records. Call it between turns.
     func isFarFromLimits(_ plan: LoggedPlan, _ view: borrowing ReadView) -> Bool {
         defer { currentTurn = nil }
         guard let allowances = try? allowances(of: plan, view) else { return false }
         return allowances.indices.allSatisfy { grant in
             guard let allowance = allowances[grant], let account = plan.accounts[grant] else { return true }
             let reserve = UInt64(plan.personal.rights[grant].recordsADay ?? 0) / 10 + UInt64(Limits.lookupEntries)
-            return charges.update(on: turn.day) { $0[account] } + reserve < allowance
+            let share: HeldShare = charges.update(on: turn.day) { $0[account] }
+            return share.charged + reserve < allowance.free
+                && share.charged + UInt64(Limits.lookupEntries) < allowance.end(of: share)
         }
     }
 
-    /// What other nodes' marks, and this node before its start, have charged to the agreement.
-    private func marked(to code: String, on day: LocalDay, _ view: borrowing ReadView) throws(StoreError) -> UInt64 {
-        let own: [UInt64] = log.numbers
-        var sum: UInt64 = 0
-        for row in log.chargedAtOpening where row.day == day && row.agreement == code { sum &+= row.records }
-        for row in try view.charges(toAgreement: code, on: day) where !own.contains(row.log) { sum &+= row.records }
-        return sum
+    /// What is left of the agreement's limit today, as far as the other nodes have told. It needs no turn.
+    func left(of code: String, _ view: borrowing ReadView) throws(StoreError) -> UInt64 {
+        let (turn, account): (Turn, Int) = (Turn(log), charges.account(of: code))
+        let allowance: Allowance = try allowance(of: code, version(turn, view), view)
+        return allowance.attainable.less(charges.update(on: turn.day) { $0[account].charged })
     }
 
-    /// What all nodes, this one included, have charged to the agreement today. It needs no turn.
-    func charged(to code: String, _ view: borrowing ReadView) throws(StoreError) -> UInt64 {
-        let (day, account): (LocalDay, Int) = (today, charges.account(of: code))
-        return try charges.update(on: day) { $0[account] } &+ marked(to: code, on: day, view)
+    /// Whether one of the plan's limits needs a larger share before it can be charged. It needs no turn.
+    func asksForShare(of plan: AccessPlan, _ view: borrowing ReadView) throws(StoreError) -> Bool {
+        lacksShare = false
+        for grant in plan.grants where grant.recordsADay != nil {
+            guard let code = grant.account else { continue }
+            let (turn, account): (Turn, Int) = (Turn(log), charges.account(of: code))
+            let allowance: Allowance = try allowance(of: code, version(turn, view), view)
+            if charges.update(on: turn.day, { allowance.asks(for: &$0[account]) }) { lacksShare = true }
+        }
+        return lacksShare
     }
 
     /// Takes the agreements out of `rights` whose limit is reached, and charges the other limited ones. Returns false,
-    /// and charges nothing, if the others are not enough.
+    /// and charges nothing, if the others are not enough, or if one must wait for a share.
     func charge(
         _ count: UInt64, to rights: inout [Int], of read: LoggedRead,
         isEnough: (_ others: [Int], _ spent: [Int]) -> Bool
     ) -> Bool {
         guard !read.allowances.isEmpty else { return true }
-        return charges.update(on: turn.day) { records in
-            let spent: [Int] = rights.filter { read.limit(of: $0).map { records[$0.account] >= $0.allowance } ?? false }
-            if !spent.isEmpty {
-                rights.removeAll(where: spent.contains)
-                guard isEnough(rights, spent) else { return false }
+        return charges.update(on: turn.day) { day in
+            let spent: [Int] = rights.filter { grant in
+                read.limit(of: grant).map { day[$0.account].charged >= $0.allowance.end(of: day[$0.account]) } ?? false
             }
-            for grant in rights { if let limit = read.limit(of: grant) { records[limit.account] += count } }
+            if !spent.isEmpty {
+                // No other agreement stands in for one that only lacks a share: their limits would add up.
+                lacksShare = spent.compactMap(read.limit).count { $0.allowance.asks(for: &day[$0.account]) } > 0
+                rights.removeAll(where: spent.contains)
+                guard !lacksShare, isEnough(rights, spent) else { return false }
+            }
+            for grant in rights { if let limit = read.limit(of: grant) { day[limit.account].charged += count } }
             return true
         }
+    }
+}
+
+extension DisclosureLog {
+    /// `chargedAtOpening` of one day, by account.
+    func opening(on day: LocalDay) -> [String: UInt64] {
+        Dictionary(chargedAtOpening.filter { $0.day == day }.map { ($0.agreement, $0.records) }, uniquingKeysWith: &+)
     }
 }

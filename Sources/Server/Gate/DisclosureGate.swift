@@ -9,6 +9,8 @@ import Wire
 package enum ReadRefusal: Error {
     /// Too many lines wait for the disk. Try again in `DisclosureGate.afterBacklog`.
     case backlog
+    /// The node needs a larger share of a daily limit. Try again in `DisclosureGate.afterShares`.
+    case share
     /// The request ends with this error.
     case error(WireError)
     /// The state could not be read.
@@ -47,6 +49,8 @@ package final class DisclosureGate: @unchecked Sendable {
     @exclusivity(unchecked) private var holding: [Outbox] = []
     /// The retries of requests that wait for the backlog to shrink.
     private var retries: [() -> Void] = []
+    /// Those of requests that wait for a share.
+    private var shareRetries: [() -> Void] = []
     /// The log's condition, read once for each batch.
     @exclusivity(unchecked) private var condition: DisclosureLog.Condition?
 
@@ -77,6 +81,26 @@ package final class DisclosureGate: @unchecked Sendable {
     /// Calls `retry` when the backlog has shrunk or the log has failed.
     package func afterBacklog(_ retry: @escaping () -> Void) { retries.append(retry) }
 
+    /// Calls `retry` after a round of the `ShareKeeper`.
+    package func afterShares(_ retry: @escaping () -> Void) {
+        shareRetries.append(retry)
+        guard shareRetries.count == 1 else { return }
+        batch.limits.charges.askForRound { [self] in
+            execute { [self] in for retry in exchange(&shareRetries, with: []) { retry() } }
+        }
+    }
+
+    /// The refusal of a request that needs a larger share.
+    var noShare: ReadRefusal {
+        let error = WireError(.unavailable, retryAfterMilliseconds: 200)
+        return batch.limits.charges.isFailing.load(ordering: .relaxed) ? .error(error) : .share
+    }
+
+    /// The refusal of a request whose last charge was refused.
+    func refusalOfCharge(pausedUntil end: LogTime?) -> ReadRefusal {
+        batch.limits.lacksShare ? noShare : .error(limitReached(pausedUntil: end))
+    }
+
     /// The error at a daily limit, with the time until midnight; `PAUSED` if a pause is the cause.
     func limitReached(pausedUntil end: LogTime?) -> WireError {
         if let end { return .paused(until: end) }
@@ -95,15 +119,16 @@ package final class DisclosureGate: @unchecked Sendable {
     /// - Parameter probes: for each dataset, the fields of `AccessPlan.probed` that the write sets.
     package func refusal(
         of probes: [(plan: AccessPlan, fields: FieldMask)], _ view: borrowing ReadView
-    ) throws(StoreError) -> WireError? {
+    ) throws(StoreError) -> ReadRefusal? {
         for (plan, fields) in probes {
+            if try batch.limits.asksForShare(of: plan.withoutPauses, view) { return noShare }
             var spent: [String] = []
             for grant in plan.withoutPauses.grants {
-                guard let code = grant.account, let limit = grant.recordsADay else { continue }
-                if try batch.limits.charged(to: code, view) >= limit { spent.append(code) }
+                guard let code = grant.account, grant.recordsADay != nil else { continue }
+                if try batch.limits.left(of: code, view) == 0 { spent.append(code) }
             }
             guard !spent.isEmpty, plan.unique.needs(spent, toWrite: fields) else { continue }
-            return limitReached(pausedUntil: plan.endOfPause { !$0.unique.needs(spent, toWrite: fields) })
+            return .error(limitReached(pausedUntil: plan.endOfPause { !$0.unique.needs(spent, toWrite: fields) }))
         }
         return nil
     }

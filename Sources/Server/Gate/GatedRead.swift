@@ -64,7 +64,7 @@ package struct GatedRead {
                 paging.selection, arrangement: paging.arrangement, about: fields, filtersKeys: query.keys != nil,
                 subject: subject, in: read)
         else {
-            throw .error(gate.limitReached(pausedUntil: read.pauseAtLimit))
+            throw gate.refusalOfCharge(pausedUntil: read.pauseAtLimit)
         }
         return subject
     }
@@ -84,7 +84,7 @@ package struct GatedRead {
     /// Returns the error for a record that was left out. It depends on that record, so it will be held.
     func refusal(_ omission: Omission, _ receipt: Receipt, pausedUntil end: LogTime? = nil) -> ReadRefusal {
         holdErrors(for: receipt)
-        return .error(omission == .limitReached ? gate.limitReached(pausedUntil: end) : WireError(.tooLarge))
+        return omission == .limitReached ? gate.refusalOfCharge(pausedUntil: end) : .error(WireError(.tooLarge))
     }
 }
 

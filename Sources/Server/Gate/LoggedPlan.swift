@@ -45,7 +45,7 @@ final class LoggedPlan {
     let accounts: [Int?]
     @exclusivity(unchecked) var heads: [Head] = []
     /// The last result of `DailyLimits.allowances`.
-    @exclusivity(unchecked) var allowances: (version: DailyLimits.Version, records: [UInt64?])?
+    @exclusivity(unchecked) var allowances: (version: DailyLimits.Version, records: [DailyLimits.Allowance?])?
     private let rights: (get: [Int], scan: [Int], count: [Int])
 
     init(_ plan: AccessPlan, personal: PersonalData, charges: DailyCharges) {

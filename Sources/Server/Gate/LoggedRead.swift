@@ -39,8 +39,8 @@ final class LoggedRead {
     /// The fields that are requested or that filter, order or group name.
     let asked: FieldMask
     let index: LogIndex
-    /// By grant: the agreement's `recordsADay`, less what other nodes have marked. Empty if the plan has no limit.
-    let allowances: [UInt64?]
+    /// By grant: what other processes leave of the agreement's `recordsADay`. Empty if the plan has no limit.
+    let allowances: [DailyLimits.Allowance?]
     /// Whether the plan has a limit, and its grants without one would allow the request too.
     let maySpareLimits: Bool
     /// The value of `disclosure` in the answer; 0 before the first line.
@@ -54,7 +54,7 @@ final class LoggedRead {
 
     init(
         _ operation: Operation, by attribution: Attribution, through logged: LoggedPlan, asked: FieldMask,
-        index: LogIndex, allowances: [UInt64?], id: UInt64
+        index: LogIndex, allowances: [DailyLimits.Allowance?], id: UInt64
     ) {
         (self.operation, action, self.attribution) = (operation, operation.action, attribution)
         (self.logged, plan, personal) = (logged, logged.plan, logged.personal)
@@ -67,7 +67,7 @@ final class LoggedRead {
     var pauseAtLimit: LogTime? { plan.endOfPause(atLimitOf: action, asked: asked) }
 
     /// Returns a grant's account and allowance; nil if it has no limit. The plan must have one.
-    func limit(of grant: Int) -> (account: Int, allowance: UInt64)? {
+    func limit(of grant: Int) -> (account: Int, allowance: DailyLimits.Allowance)? {
         guard let allowance = allowances[grant], let account = logged.accounts[grant] else { return nil }
         return (account, allowance)
     }

@@ -10,6 +10,7 @@ extension GatedRead {
     /// Throws if the batch is empty because its first row was left out.
     package func checkProgress(of batch: RowBatch) throws(ReadRefusal) {
         if batch.count == 0, let omission = batch.omission {
+            batch.awaitsShare = false
             throw refusal(omission, batch.receipt, pausedUntil: batch.pauseAtLimit)
         }
     }
@@ -25,6 +26,7 @@ extension GatedRead {
         limits: BatchLimits, examinedMax: @autoclosure () -> Int, _ view: borrowing ReadView
     ) throws(ReadRefusal) -> ReadView.ScanEnd {
         try batch.beginStep(of: request, under: search.plan)
+        guard !exchange(&batch.awaitsShare, with: false) else { throw gate.noShare }
         let (query, selection, fields) = (search.query, message.selection, message.preamble.fields)
         let read: LoggedRead? = try admit(
             .scan, search.plan, asked: fields?.union(query.fields), id: batch.receipt.id, view)
@@ -32,6 +34,7 @@ extension GatedRead {
         defer {
             batch.receipt = gate.receipt(of: read, after: batch.receipt)
             holdErrors(for: batch.receipt)
+            if batch.omission == .limitReached { batch.awaitsShare = gate.batch.limits.lacksShare }
         }
         if let read, !batch.isQueryLogged, read.personal.isAsked(by: selection, query) {
             try logQuery(message.paging, query, in: read, view)
@@ -115,7 +118,7 @@ extension GatedRead {
         let isAllowed: Bool =
             feed.begins
             ? gate.batch.logQuery(Selection(prefix: feed.prefix), about: .none, in: read) : gate.batch.mayQuery(read)
-        guard isAllowed else { throw .error(gate.limitReached(pausedUntil: read.pauseAtLimit)) }
+        guard isAllowed else { throw gate.refusalOfCharge(pausedUntil: read.pauseAtLimit) }
         batch.isQueryLogged = feed.begins
     }
 

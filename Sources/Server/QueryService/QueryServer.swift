@@ -35,6 +35,9 @@ package final class QueryServer: Sendable {
     private let sweeps = Mutex<[RepeatedTask]>([])
     private let impairment: Mutex<ImpairmentResponse>
     private let impairmentPoll: Mutex<RepeatedTask?> = Mutex(nil)
+    private let shares: ShareKeeper
+    private let replica: Replica
+    private let shareTasks: Mutex<[Task<Void, Never>]> = Mutex([])
 
     /// - Parameters:
     ///   - store: the replica's state.
@@ -54,6 +57,8 @@ package final class QueryServer: Sendable {
             bytesPerPrincipalMax: settings.receivedBytesPerPrincipalMax)
         let certificateEnds = certificateEnds
         let charges = DailyCharges()
+        shares = ShareKeeper(charges: charges, log: disclosures, store: store)
+        self.replica = replica
         let backlogBytes = settings.disclosureBacklogBytes / Array(group.makeIterator()).count
         let service = StewardService(
             store: store, replica: replica, clock: settings.clock, memberTerms: settings.memberTerms)
@@ -79,6 +84,8 @@ package final class QueryServer: Sendable {
     /// Listens; after `drain`, only from `resume` on. The port, which is the system's choice if 0 was asked for.
     package func start(host: String, port: Int, identity: RenewableIdentity) async throws -> Int {
         place.withLock { $0 = (host, port, identity) }
+        // Also while the port is closed, since other nodes may need this one's shares.
+        shareTasks.withLock { if $0.isEmpty { $0 = shares.start(replica) } }
         guard closures.withLock({ $0.isEmpty }) else { return port }
         let tls = try identity.context { identity throws(TransportError) in try TLSServerContext(identity, protocol: QueryProtocol.name) }
         let bootstrap = ServerBootstrap(group: group)
@@ -120,6 +127,7 @@ package final class QueryServer: Sendable {
     package func drain(because closure: Closure = .maintenance) async {
         closures.withLock { $0.formUnion([closure]) }
         await close()
+        shares.giveBack(through: replica)
     }
 
     private func close() async {
@@ -216,5 +224,7 @@ package final class QueryServer: Sendable {
             worker.polling.close()
         }
         await flushCounts()
+        for task in shareTasks.withLock({ $0 }) { task.cancel() }
+        shares.giveBack(through: replica)
     }
 }

@@ -79,7 +79,7 @@ private func expectTouched(_ bytes: [UInt8]) throws {
             }
         // What cannot be read ends whoever applies it, and is acknowledged to nobody.
         case .openSession?, nil: break
-        case .mark?, .gaps?, .fence?, .indexStep?, .indexHint?:
+        case .mark?, .gaps?, .fence?, .shares?, .indexStep?, .indexHint?:
             if noted.touched.newest(DatasetID(1)) == index { throw FuzzFinding(what: "a mark or a step touches records") }
         case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?, .act?:
             if noted.touched.newest(DatasetID(1)) != index { throw FuzzFinding(what: "what is no write does not touch everything") }

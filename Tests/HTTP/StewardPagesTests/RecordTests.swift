@@ -131,6 +131,16 @@ import Testing
         #expect(try await cut.follow("Excel").text.contains("was revoked"))
     }
 
+    @Test func theLimitsOfTwoAgreementsAreNotAddedUp() async throws {
+        let tax = try await office.clerk("tax", records: "read")
+        let terms = "kind: agreement, dataset: ho, consumerAgency: tax, actions: [scan, count], fields: '*', purpose: p"
+        try office.apply("{\(terms), code: less, recordsADay: 4}", "{\(terms), code: more, recordsADay: 9}")
+        let whole = try await tax.post("/en/catalogue/ho/records.xlsx", [("purpose", "Xem")])
+        #expect(whole.status == 403)
+        #expect(whole.text.contains("The daily limit is 9 records"))
+        for code in ["less", "more"] { try office.cluster.command(["agreement", "revoke", code]) }
+    }
+
     @Test func bothKindsOfPagesHaveTheProvincesBrand() async throws {
         let emblem: [UInt8] = [0x89, 0x50, 0x4E, 0x47, 1]
         try Files.write(emblem, to: office.cluster.folder + "/emblem.png")

@@ -28,8 +28,7 @@ import Wire
         // What was read before there was a limit counts too.
         _ = try await near.get(World.key(0))
         try await limit("near-own", to: 3, in: world)
-        #expect(
-            try await near.multiGet([3, 4, 6, 9, 12].map(World.key)).records.map { $0 != nil } == [true, false, true])
+        #expect(try await near.found([3, 4, 6, 9, 12].map(World.key)) == [true, false, true])
         let refused = try await near.client.answer(try near.send(Get(preamble: near.preamble, key: World.key(9))))
         let error = try #require(refused.error)
         #expect(error.number == 4_002 && error.errorClass == .throttled && error.retry == .never)
@@ -55,9 +54,9 @@ import Wire
         // To the nearest moment of the other day, where the certificates are still valid.
         let day = LocalDay(at: began)
         jump.store((days > 0 ? day.end : day.start - 1) - began, ordering: .relaxed)
-        _ = try await near.multiGet(keys)
+        #expect(try await near.found(keys).count == 3)
         jump.store(0, ordering: .relaxed)
-        #expect(try await near.multiGet(keys).records.count == 2)
+        #expect(try await near.found(keys).count == 2)
         await world.stop()
     }
 
@@ -167,8 +166,8 @@ import Wire
         return shown
     }
 
-    @Test func drawnFromAllNodesAtOnceAndOverARestartEachNodeShowsAtMostTheLimit() async throws {
-        let world = try await World.logged()
+    @Test func belowLevelEightAndOverARestartEachNodeShowsAtMostTheLimit() async throws {
+        let world = try await World.logged(level: .seven)
         try await limit("near-own", to: 50, in: world)
         #expect(try await drain(world, port: world.port) == 50)
         #expect(try await drain(world, at: "q2") == 50)

@@ -77,6 +77,7 @@ import Wire
         func allowances() throws -> [UInt64?] {
             defer { limits.endTurn(charging: [], of: LineBatch()) }
             return try world.store.withReadView { view throws(StoreError) in try limits.allowances(of: logged, view) }
+                .map { $0?.free }
         }
         #expect(try allowances() == [10])
         _ = try log.missingMarks(ofLog: mark.log, after: mark)

@@ -76,12 +76,13 @@ struct Exchange {
         switch refusal {
         case let .error(error): fail(with: error)
         case let .store(error): fail(with: loop.report(error))
-        case .backlog:
+        case .backlog, .share:
             let item = WorkItem(connection: connection, request: postponed())
             item.enter(.sync, at: .now())
-            loop.gate.afterBacklog {
+            func retry() {
                 if item.connection.isOpen { item.connection.submit(item.request) } else { item.abandon() }
             }
+            if case .share = refusal { loop.gate.afterShares(retry) } else { loop.gate.afterBacklog(retry) }
         }
     }
 

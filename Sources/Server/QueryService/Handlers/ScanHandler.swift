@@ -98,10 +98,10 @@ struct ScanHandler {
             guard let end = try step.endOfPauseOfIndex(view) else { throw .error(error) }
             return exchange.refuse(step.plan, pausedUntil: end)
         }
-        try exchange.gate.checkProgress(of: scan.batch)
-        guard isFull || sort.isDrained else { return continueBatch(from: start, began: began, step.plan, view) }
-        let info: ReplyInfo = exchange.info(view, step.plan.schema.version, with: scan.partial?.basis)
         if scan.batch.omission != nil { sort.takeBack() }
+        guard isFull || sort.isDrained else { return continueBatch(from: start, began: began, step.plan, view) }
+        try exchange.gate.checkProgress(of: scan.batch)
+        let info: ReplyInfo = exchange.info(view, step.plan.schema.version, with: scan.partial?.basis)
         try scan.send(isComplete: sort.isAtEnd, info, step.plan, exchange, view)
     }
 
@@ -149,7 +149,7 @@ struct ScanHandler {
         }
         defer { scan.progress.rest = exchange.loop.endStep() }
         let isComplete: Bool = try scan.fill(by: &search, stepLimits, examinedMax: beginSearch(), exchange.gate, view)
-        return (batch.omission != nil || batch.isFull(by: limits), isComplete)
+        return (batch.omission != nil && !batch.awaitsShare || batch.isFull(by: limits), isComplete)
     }
 
     /// Returns how many records the step may examine. A long one may pause from here on.

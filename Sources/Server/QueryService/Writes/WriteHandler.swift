@@ -133,7 +133,7 @@ final class WriteHandler {
         guard let denial = WriteCheck.denied(message, by: &writer, view: view, plans: &loop.plans) else {
             var filtered: Filtered?
             do throws(StoreError) {
-                if let refusal = try loop.gate.refusal(of: writer.probed, view) { return exchange.fail(with: refusal) }
+                if let refusal = try loop.gate.refusal(of: writer.probed, view) { return exchange.refuse(refusal) }
                 if var filter = filter(message, by: writer, from: exchange.connection, view),
                     let outcome = try filter.filter(message.operations, in: message.bytes, view),
                     let unchanged = exchange.gate.admit(outcome, through: filter.plan, view)

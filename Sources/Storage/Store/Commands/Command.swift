@@ -42,6 +42,8 @@ package enum Command: Equatable, Sendable {
     case close(Closing)
     /// Accepts the closings through a log index. The outcome is `catalogueChanged`. From `Level.knowsClosings` on.
     case open(through: LogIndex, actor: PrincipalID)
+    /// Reserves or gives back shares of daily limits. The outcome is `written`. From `Level.sharesLimits` on.
+    case shares(ShareClaims)
 
     package struct Genesis: Equatable, Sendable {
         package var clusterName: String
@@ -166,12 +168,16 @@ package enum Command: Equatable, Sendable {
             head(.open)
             out.write(actor.rawValue)
             out.write(last.rawValue)
+        case let .shares(claims):
+            head(.shares)
+            claims.encode(into: &out)
         }
     }
 
     /// What a command is where room is short.
     package enum Need: Equatable, Sendable {
-        /// It changes the catalogue and adds nothing, as when it takes a right away: it is always admitted.
+        /// It changes the catalogue and adds nothing, as when it takes a right away: it is always admitted. So are the
+        /// shares of daily limits, for which reads wait.
         case withdrawal
         /// It may make room or restrict, as deletions, lists of indexes and marks do: it is admitted from the reserve.
         case urgent
@@ -180,7 +186,7 @@ package enum Command: Equatable, Sendable {
         case patient
     }
 
-    /// By a command's bytes alone, so never `withdrawal`; what cannot be read can wait.
+    /// By a command's bytes alone, so no change of the catalogue is a `withdrawal`; what cannot be read can wait.
     package static func need(_ bytes: [UInt8]) -> Need { (try? Command(decoding: bytes))?.need ?? .patient }
 
     var need: Need {
@@ -193,6 +199,7 @@ package enum Command: Equatable, Sendable {
         case .genesis, .level, .indexHint: .patient
         case .indexStep, .mark, .gaps, .fence: .urgent
         case .close, .open: .urgent
+        case .shares: .withdrawal
         case let .act(act, _): act.isUrgent ? .urgent : .patient
         }
     }
@@ -250,6 +257,7 @@ package enum Command: Equatable, Sendable {
             case .open:
                 let actor = PrincipalID(try reader.readUInt32())
                 command = .open(through: LogIndex(try reader.readUInt64()), actor: actor)
+            case .shares: command = .shares(try ShareClaims(from: &reader))
             case .byToken: throw .invalid(at: 1, "unknown kind of command")
             }
             try reader.expectEnd()

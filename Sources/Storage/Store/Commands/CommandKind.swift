@@ -7,9 +7,7 @@ package enum CommandKind: UInt8, Sendable {
     case byToken
     case mark, indexStep, act
     case gaps = 14
-    case indexHint, fence
-    case close = 18
-    case open
+    case indexHint, fence, shares, close, open
 
     /// What a command can change of the things that a read shows.
     package enum Effect: Sendable {
@@ -25,7 +23,7 @@ package enum CommandKind: UInt8, Sendable {
 
     package var effect: Effect {
         switch self {
-        case .openSession, .mark, .gaps, .indexStep, .indexHint, .fence: .nothing
+        case .openSession, .mark, .gaps, .indexStep, .indexHint, .fence, .shares: .nothing
         case .write: .records
         case .catalogue, .catalogueChanges, .act, .byToken, .close, .open: .rights
         case .genesis, .level: .anyRecord

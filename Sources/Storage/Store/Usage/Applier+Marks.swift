@@ -28,7 +28,7 @@ extension Applier {
         for sum in mark.agreements { try add(sum, ofLog: mark.log, &transaction) }
         if let newest = mark.agreements.map(\.day).max() {
             // By the earlier of two clocks, so that one which runs ahead does not end everybody's day.
-            try forgetCharges(beforeEveOf: min(newest, LocalDay(at: entry.time.milliseconds)), &transaction)
+            try forget([.charge], beforeEveOf: min(newest, LocalDay(at: entry.time.milliseconds)), &transaction)
         }
         return .catalogueChanged(["taken": true])
     }
@@ -69,12 +69,16 @@ extension Applier {
         try set(key, to: UsageRows.charge(sum.agreement, records), in: .usage, &transaction)
     }
 
-    /// Yesterday's charges stay, for a node whose midnight comes a little later.
-    private func forgetCharges(beforeEveOf day: LocalDay, _ transaction: inout WriteTransaction) throws(StoreError) {
+    /// Removes rows whose keys begin with a day. Yesterday's stay, for a node whose midnight comes a little later.
+    func forget(
+        _ kinds: [UsageRows.Kind], beforeEveOf day: LocalDay, _ transaction: inout WriteTransaction
+    ) throws(StoreError) {
         let eve = Int32(clamping: Int64(day.rawValue) - 1)
-        let end = UsageRows.key(.charge) { $0.write(eve ^ .min) }
-        for row in try UsageRows.rows(UsageRows.key(.charge), to: end, transaction, databases) {
-            try set(row.key, to: nil, in: .usage, &transaction)
+        for kind in kinds {
+            let end = UsageRows.key(kind) { $0.write(eve ^ .min) }
+            for row in try UsageRows.rows(UsageRows.key(kind), to: end, transaction, databases) {
+                try set(row.key, to: nil, in: .usage, &transaction)
+            }
         }
     }
 }

@@ -8,13 +8,15 @@ import LMDB
 ///     2 | year i32 | month u8 | XXH3 16       owner, dataset, principal string16 | four counts u64
 ///     3 | day i32 | XXH3 16 | log u64         agreement string16 | records u64
 ///     4 | id u64                              a `KnownGap`
+///     5 | day i32 | XXH3 16 | log u64         a share: life, version, used, size, recalled at u64
+///     6 | day i32 | log u64 | XXH3 16         the agreement of a recalled share
 ///
 /// Keys have a hash of the codes, since three codes can be longer than the 511 bytes of a key. Signed numbers in keys
 /// have their first bit inverted, so that they ascend.
 enum UsageRows {
     typealias Row = (key: [UInt8], value: [UInt8])
 
-    enum Kind: UInt8 { case lastPosition, mark, month, charge, gap }
+    enum Kind: UInt8 { case lastPosition, mark, month, charge, gap, share, recall }
 
     // MARK: Keys
 
@@ -44,12 +46,21 @@ enum UsageRows {
         }
     }
 
-    /// A charge's key. Without a log, the prefix of the agreement's charges on that day.
-    static func chargeKey(day: LocalDay, agreement: String, log: UInt64? = nil) -> [UInt8] {
-        key(.charge) { out in
+    /// The key of a charge or a share. Without a log, the prefix of those of the agreement on that day.
+    static func chargeKey(_ kind: Kind = .charge, day: LocalDay, agreement: String, log: UInt64? = nil) -> [UInt8] {
+        key(kind) { out in
             out.write(day.rawValue ^ .min)
             write(hashOf: [agreement], into: &out)
             if let log { out.write(log) }
+        }
+    }
+
+    /// A recall's key. Without an agreement, the prefix of the log's recalls on that day.
+    static func recallKey(day: LocalDay, log: UInt64, agreement: String? = nil) -> [UInt8] {
+        key(.recall) { out in
+            out.write(day.rawValue ^ .min)
+            out.write(log)
+            if let agreement { write(hashOf: [agreement], into: &out) }
         }
     }
 
@@ -96,11 +107,29 @@ enum UsageRows {
         }
     }
 
+    static func share(_ share: DayShares.Share) -> [UInt8] {
+        var out = ByteWriter(capacity: 40)
+        for number in [share.life, share.version.rawValue, share.used, share.size, share.recalledAt?.rawValue ?? 0] {
+            out.write(number)
+        }
+        return out.bytes
+    }
+
+    static func share(decoding row: Row) throws(StoreError) -> DayShares.Share {
+        try decode(row.value) { reader throws(DecodingError) in
+            var share = try DayShares.Share(
+                log: log(endingKey: row.key), life: reader.readUInt64(), version: LogIndex(reader.readUInt64()),
+                used: reader.readUInt64(), size: reader.readUInt64(), recalledAt: LogIndex(reader.readUInt64()))
+            if share.recalledAt == LogIndex(0) { share.recalledAt = nil }
+            return share
+        }
+    }
+
     static func position(decoding value: [UInt8]) throws(StoreError) -> DisclosureMark.Position {
         try decode(value) { reader throws(DecodingError) in try reader.readPosition() }
     }
 
-    /// The log with which the key of a last position or of a charge ends.
+    /// The log with which the key of a last position, a charge or a share ends.
     static func log(endingKey key: [UInt8]) -> UInt64 { key.suffix(8).reduce(0) { $0 << 8 | UInt64($1) } }
 
     static func mark(decoding row: Row) throws(StoreError) -> StoredMark {
