@@ -42,7 +42,7 @@ package final class RowBatch {
     @exclusivity(unchecked) package private(set) var counts: ReadCounts = ReadCounts()
     /// Why the last step left out the last row that it found; nil if it did not.
     package internal(set) var omission: Omission?
-    /// Whether that row of a scan only needs a larger share of its limit, so that a later step can add it.
+    /// Whether that row only needs a larger share of its limit, so that a later step can add it.
     package internal(set) var awaitsShare: Bool = false
     /// `LoggedRead.pauseAtLimit` of the last step.
     var pauseAtLimit: LogTime?

@@ -87,9 +87,13 @@ extension GatedRead {
         _ view: borrowing ReadView
     ) throws(ReadRefusal) -> Feed.End {
         try batch.beginStep(of: request, under: plan)
+        guard !exchange(&batch.awaitsShare, with: false) else { throw gate.noShare }
         let fields: FieldMask? = feed.fields
         let read: LoggedRead? = try admit(.watch, plan, asked: fields, id: batch.receipt.id, view)
-        defer { batch.receipt = gate.receipt(of: read, after: batch.receipt) }
+        defer {
+            batch.receipt = gate.receipt(of: read, after: batch.receipt)
+            batch.awaitsShare = batch.omission == .limitReached && gate.batch.limits.lacksShare
+        }
         if let read { try logPrefix(of: feed, batch, in: read) }
         (batch.omission, batch.pauseAtLimit) = (nil, read?.pauseAtLimit)
         do throws(StoreError) {

@@ -17,6 +17,8 @@ package struct ShareKeeper: Sendable {
     private let store: StateStore
     /// What the last look went by: the catalogue, the day and the log, with its charges at the opening.
     private var basis: (policy: LogIndex, turn: DailyLimits.Turn, opening: [String: UInt64])?
+    /// The state in which it has last found no recall.
+    private var unrecalledAt: LogIndex?
     private var grantsFrom: MonotonicTime = MonotonicTime(nanoseconds: 0)
 
     package init(charges: DailyCharges, log: DisclosureLog, store: StateStore) {
@@ -37,14 +39,18 @@ package struct ShareKeeper: Sendable {
         }
         let turn = DailyLimits.Turn(log)
         guard store.damage == nil, let number = turn.logs.last else { return [] }
+        let applied: AppliedState = store.applied
+        let (isNewLog, isNewPolicy) = (basis?.turn != turn, basis?.policy != applied.policyIndex)
+        let opening: [String: UInt64] = basis.flatMap { isNewLog ? nil : $0.opening } ?? log.opening(on: turn.day)
+        var accounts: Set<String> = Set(
+            charges.accounts(on: turn.day) { $0.charged >= $0.due || isLeaving || isNewPolicy && $0.due == .max })
+        if isNewLog { accounts.formUnion(opening.keys) }
+        guard !accounts.isEmpty || isNewLog || unrecalledAt != applied.position.index else { return [] }
         let claims: [ShareClaims.Claim] = try store.withReadView { view throws(StoreError) in
-            var accounts: Set<String> = Set(try view.recalledAccounts(ofLog: number, on: turn.day))
-            let (isNewLog, isNewPolicy) = (basis?.turn != turn, basis?.policy != view.state.policyIndex)
-            let opening: [String: UInt64] = basis.flatMap { isNewLog ? nil : $0.opening } ?? log.opening(on: turn.day)
-            basis = (view.state.policyIndex, turn, opening)
-            if isNewLog { accounts.formUnion(opening.keys) }
-            accounts.formUnion(
-                charges.accounts(on: turn.day) { $0.charged >= $0.due || isLeaving || isNewPolicy && $0.due == .max })
+            let recalled: [String] = try view.recalledAccounts(ofLog: number, on: turn.day)
+            unrecalledAt = recalled.isEmpty ? view.state.position.index : nil
+            basis = (min(applied.policyIndex, view.state.policyIndex), turn, opening)
+            accounts.formUnion(recalled)
             return try accounts.map { code throws(StoreError) in
                 let (shares, account) = (try view.shares(of: code, on: turn.day), charges.account(of: code))
                 let holder = HeldShare.Holder(

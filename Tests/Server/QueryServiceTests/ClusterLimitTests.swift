@@ -93,6 +93,17 @@ extension Asker {
         await world.stop()
     }
 
+    @Test func aPreparedLookupWaitsForSharesWithinItsBatch() async throws {
+        let world = try await World.indexed([["district"]], houses: 18) { $0.stepMilliseconds = .infinity }
+        let near = try await Asker(world, as: "near")
+        let expected = try await near.page("district = '219'").numbers
+        #expect(expected.count == 6)
+        try await limit(to: 12, in: world)
+        #expect(try await near.page("district = '219'").numbers == expected)
+        #expect(try await near.found(keys(1)).isEmpty)
+        await world.stop()
+    }
+
     @Test func aLimitIsLoweredAndRaisedOverARestart() async throws {
         let world = try await World.logged()
         try await limit(to: 1_000, in: world)

@@ -27,7 +27,8 @@ import Wire
     private func transcript(seed: UInt64, padding: Int) async throws -> Transcript {
         let clock = TestClock()
         let indexes: [[String]] = [["owner", "district"], ["district", "capital"]]
-        let world = try await World.indexed(indexes, houses: 90) {
+        // Without shares: a wait for one begins a new line, at a record that depends on timing.
+        let world = try await World.indexed(indexes, houses: 90, level: .seven) {
             clock.set(&$0)
             // No batch ends by time, and those of a few rows end by their bytes.
             ($0.stepMilliseconds, $0.batchBytes) = (.infinity, 600)

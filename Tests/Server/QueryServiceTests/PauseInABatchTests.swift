@@ -72,7 +72,8 @@ import Wire
         _ check: (Asker, UInt32) async throws -> Void
     ) async throws {
         let gate = StepGate()
-        let world = try await World.indexed([["capital"]], houses: 30) {
+        // Without shares, so that the step which is held reads records, and is the only one to ask for the day.
+        let world = try await World.indexed([["capital"]], houses: 30, level: .seven) {
             ($0.examinedMax, $0.stepMilliseconds) = (4, .infinity)
             gate.install(in: &$0)
         }

@@ -165,7 +165,8 @@ struct ScanHandler {
             && scan.batch.bytes < Self.brief.bytes
     }
 
-    private func continueBatch(
+    /// Leaves the rest of the batch to a next step.
+    func continueBatch(
         from start: ReadView.Start, began: MonotonicTime, _ plan: AccessPlan, _ view: borrowing ReadView
     ) {
         scan.partial = PartialBatch(

@@ -35,6 +35,7 @@ struct WatchHandler {
 
         let isLong: Bool = end == .examined || isBrief && batch.omission == .tooLarge
         let hasTime: Bool = MonotonicTime.now().milliseconds(since: watch.began) <= exchange.settings.stepMilliseconds
+        if batch.awaitsShare { return exchange.submit(.watch(watch, isBrief: isBrief)) }
         if isLong, isBrief || hasTime || watch.rest != nil {
             return exchange.submit(.watch(watch, isBrief: false))
         }
