@@ -446,7 +446,7 @@ let testTargets: [Target] = [
         uses: [
             "QueryService", "Stewardship", "Gate", "Reads", "Replica", "Disclosures", "SegmentLog", "Store",
             "AdminWire", "KhoClient", "Wire", "TLSServer", "Transport", "Tokens", "Access", "Catalogue", "Records",
-            "Cryptography", "Core", "LocalCluster", "TestTLS", "TestSupport", nio,
+            "Cryptography", "Core", "LocalCluster", "TestTLS", "TestSupport", "TestSeed", nio,
         ]),
     tests("Tests/Server/GateTests", uses: ["Gate"]),
     tests(

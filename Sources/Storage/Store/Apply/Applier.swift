@@ -138,6 +138,7 @@ final class Applier {
         case let .level(level, actor): return try raise(to: level, by: actor, at: entry, &transaction)
         case let .mark(mark): return try take(mark, at: entry, &transaction)
         case let .gaps(gaps): return try take(gaps, at: entry, &transaction)
+        case let .shares(claims): return try take(claims, at: entry, &transaction)
         case let .indexStep(index, recordsMax):
             guard catalogue.level.knowsIndexes, recordsMax == nil || catalogue.level.knowsShortSteps else { throw .unknownCommand(entry.index) }
             try step(index: index, recordsMax: recordsMax.map(Int.init) ?? Limits.indexStepRecords, at: entry, &transaction)
