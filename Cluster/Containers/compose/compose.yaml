@@ -8,8 +8,7 @@ x-container: &container
   cap_drop: [ALL]
   security_opt: [no-new-privileges]
   restart: unless-stopped
-  # A core dump would hold records.
-  ulimits: {core: 0, nofile: "${OPEN_FILES:-65536}", nproc: 4096}
+  ulimits: {nofile: "${OPEN_FILES:-65536}", nproc: 4096}
   depends_on: {secrets: {condition: service_completed_successfully}}
 x-node: &node
   ADMIN: 0.0.0.0

@@ -57,6 +57,7 @@ struct KhoHTTP: ParsableCommand {
 @main
 enum Main {
     static func main() {
+        CoreDumps.configure()
         do {
             var command = try KhoHTTP.parseAsRoot(ProgramArguments.words)
             try command.run()

@@ -57,6 +57,7 @@ struct Khod: ParsableCommand {
 @main
 enum Main {
     static func main() {
+        CoreDumps.configure()
         do {
             var command = try Khod.parseAsRoot(ProgramArguments.words)
             try command.run()

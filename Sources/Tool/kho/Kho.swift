@@ -76,6 +76,7 @@ struct Kho: ParsableCommand {
 @main
 enum Main {
     static func main() async {
+        CoreDumps.configure()
         do {
             try Tether.becomeProgram()
             let topic = HelpLayout.connectionPage(for: Kho.words) ?? HelpExamples.page(for: Kho.words)
