@@ -87,8 +87,8 @@ class Hidden(enum.Enum):
     """Stands in the place of a value that the caller is not shown. It says neither that there is a value nor that there
     is none.
 
-    It is false, so `if record["licensed"]:` holds only for a value that was shown. `not record["licensed"]` therefore
-    does not say that the value is false or missing: ask `is False` or `is None`.
+    It is neither true nor false: `if record["licensed"]` and `record["debt"] or 0` raise `TypeError`. Ask
+    `is kho.WITHHELD` first.
     """
 
     WITHHELD = "withheld"
@@ -97,8 +97,8 @@ class Hidden(enum.Enum):
     def __str__(self) -> str:
         return f"‹{self.value}›"
 
-    def __bool__(self) -> Literal[False]:
-        return False
+    def __bool__(self) -> bool:
+        raise TypeError(f"a {self.value} value is neither true nor false: test for kho.{self.name} first")
 
 
 WITHHELD: Final = Hidden.WITHHELD
@@ -1008,11 +1008,14 @@ def _description(data: bytes) -> tuple[_Info, list[Dataset], bool]:
     return info, datasets, more
 
 
+_LAPSES: Final = {"expired": "has expired", "suspended": "is suspended", "revoked": "was revoked", "ended": "has ended"}
+
+
 def _lapse(data: bytes) -> str | None:
     """What became of the caller's agreement, by a DESCRIPTION without a dataset; None if the node does not say."""
     # After the info, the count, `more` and six empty lists.
     state = data[_Info.SIZE + 15 :][:1]
-    return {b"\1": "has expired", b"\2": "is suspended", b"\3": "was revoked", b"\4": "has ended"}.get(bytes(state))
+    return {b"\1": "expired", b"\2": "suspended", b"\3": "revoked", b"\4": "ended"}.get(bytes(state))
 
 
 def _described_fields(body: _Body) -> list[Field]:
@@ -2557,6 +2560,13 @@ class Caller:
         `quote` puts a value into a condition."""
         return self._count(dataset, _selection(prefix, start, stop, where), where, b"", max_age, deadline)[0]
 
+    def lapse(self, dataset: str, *, deadline: float | None = None) -> str | None:
+        """Why the caller no longer sees a dataset: its agreement is "suspended", "revoked", "expired" or "ended".
+        None if it sees the dataset, if it has no such agreement, or if there is no such dataset."""
+        body = _preamble(0, None, None, self._context) + _bytes16(_utf8(dataset, 200, "a dataset's code")) + bytes(4)
+        answer = self._ask(_DESCRIBE, body, _DESCRIPTION, self._attempt(deadline))
+        return None if _decoded(_description, answer)[1] else _lapse(answer)
+
     def count_by(
         self,
         dataset: str,
@@ -2570,13 +2580,17 @@ class Caller:
         deadline: float | None = None,
     ) -> dict[Any, int]:
         """`count` for each value of a field: a bool, or one with a code list that the caller sees. The values ascend,
-        None first. Records that withhold the field are left out, and so are values that no record has. With the right
+        None first. Records that withhold the field come last, under the key `WITHHELD`. With the right
         to scan, any string, int64 or date that is not personal will do too, up to 1,000 values."""
         group = _column(field)
         if not group:
             raise Invalid("name the field to count by")
-        sums = self._count(dataset, _selection(prefix, start, stop, where), where, group, max_age, deadline)[1]
-        return dict(sorted(sums.items(), key=lambda each: (each[0] is not None, each[0])))
+        total, sums = self._count(dataset, _selection(prefix, start, stop, where), where, group, max_age, deadline)
+        groups = dict(sorted(sums.items(), key=lambda each: (each[0] is not None, each[0])))
+        # A node puts those records in no group.
+        if (rest := total - sum(sums.values())) > 0:
+            groups[WITHHELD] = rest
+        return groups
 
     def _count(
         self, code: str, selection: bytes, where: str, group: bytes, max_age: float | None, deadline: float | None
@@ -2629,7 +2643,7 @@ class Caller:
 
         `order` is one column in place of the key, as `"licence_date DESC"` or `"vi(owner)"` for the Vietnamese
         alphabet. Over 100,000 records need an index: see `Dataset.orders`. None is lowest, and records that withhold
-        the field are left out. Such a scan fails with the number 3004 if the dataset's fields or the caller's rights
+        the field come last. Such a scan fails with the number 3004 if the dataset's fields or the caller's rights
         change after its first record."""
         if limit is not None and not 0 <= limit < 1 << 32:
             raise Invalid("a limit is a number from 0 to 4294967295")
@@ -2997,7 +3011,7 @@ class Caller:
         if not datasets:
             self._cluster.datasets.pop((principal, code), None)
             if lapse := _lapse(answer):
-                return f"the caller's agreement for dataset {code!r} {lapse}"
+                return f"the caller's agreement for dataset {code!r} {_LAPSES[lapse]}"
             return (
                 f"there is no dataset {code!r}, or the caller sees nothing of it; "
                 "describe() lists the datasets that it sees"

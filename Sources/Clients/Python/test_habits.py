@@ -16,9 +16,9 @@ class Habits(Scripted):
         self.script = [lambda _: self.batch(["07600"], 1)]
         return next(self.client.scan("d"))
 
-    def test_a_hidden_value_is_false_and_not_none(self):
+    def test_a_hidden_value_is_neither_true_nor_false_nor_none(self):
         for hidden in (kho.WITHHELD, kho.MASKED):
-            self.assertFalse(hidden)
+            self.assertRaisesRegex(TypeError, "neither true nor false", bool, hidden)
             self.assertNotIn(hidden, (None, False, "", 0))
 
     def test_a_record_keeps_its_key(self):

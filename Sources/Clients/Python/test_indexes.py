@@ -38,7 +38,8 @@ class Indexes(Scripted):
             return lambda _: (kho._COUNTED, self.info() + struct.pack(">Q", 5) + text(token) + groups)
 
         self.script = [step(b"x", "t"), lambda _: error(3004, 6), step(b"b", "t"), step(None, "t"), step(b"a", "")]
-        self.assertEqual(list(self.client.dataset("d").count_by("name").items()), [(None, 4), ("a", 3), ("b", 3)])
+        groups = self.client.dataset("d").count_by("name")
+        self.assertEqual(list(groups.items()), [(None, 4), ("a", 3), ("b", 3), (kho.WITHHELD, 5)])
 
     def test_an_older_node_gets_no_order_and_no_group(self):
         self.features, self.script = kho._FEATURE_WATCH, [lose]

@@ -31,13 +31,18 @@ package struct IndexPlanner {
         alwaysShown = grants.reduce(.all) { $0.intersection($1.fields) }
     }
 
-    /// The narrowest permitted ranges of the index.
+    /// Whether a record of the answer may withhold the order's field.
+    package var mayWithholdOrder: Bool {
+        query.orderedBy.map { !alwaysShown.contains($0) && !filter.neededFields.contains($0) } ?? false
+    }
+
+    /// The narrowest permitted ranges of the index. For an order they hold only the records that show its field.
     package func path(through index: IndexDefinition) -> Result<IndexPath, IndexPath.Obstacle> {
         if let order = query.order, order.isAlphabetical || index.columns.last != order.column {
             return .failure(.otherOrder)
         }
         var arranged = FieldMask.none
-        if let field = query.arrangedBy { arranged.insert(field) }
+        if let field = query.orderedBy { arranged.insert(field) }
         var needed = filter.neededFields.subtracting(alwaysShown)
         var found = path(through: index, showing: needed.union(arranged))
         // The index may know nothing of where a field of the filter is shown. The records decide that then.

@@ -4,7 +4,8 @@ import Records
 
 /// What a SCAN or a COUNT asks about fields: its filter, and its order or its group.
 package struct Query: Sendable {
-    /// An order by one column, null lowest, then by key. Descending is the exact reverse.
+    /// An order by one column, null lowest, then by key. Descending is the exact reverse. Records that withhold the
+    /// column come last either way, by ascending key.
     package struct Order: Sendable {
         package let column: Column
         package let isDescending: Bool
@@ -71,23 +72,20 @@ package struct Query: Sendable {
     /// Whether it counts by a field without a code list. That hands out values, so it reads as a scan does.
     package var groupsByValues: Bool { isCount && action == .scan }
 
-    /// The same selection in key order, with the records that withhold the order's field.
+    /// The same selection in key order.
     package var unordered: Query {
         var query: Query = self
         query.order = nil
         return query
     }
 
-    /// The field of the order or the group. Records that withhold it are left out.
-    package var arrangedBy: FieldID? {
-        guard let order else { return group }
-        return order.isByKey ? nil : order.column.field
-    }
+    /// The field of the order; nil for the key.
+    package var orderedBy: FieldID? { order.flatMap { $0.isByKey ? nil : $0.column.field } }
 
     /// Every field that it names.
     package var fields: FieldMask {
         var fields = filter?.fields ?? .none
-        if let arrangedBy { fields.insert(arrangedBy) }
+        if let field = orderedBy ?? group { fields.insert(field) }
         return fields
     }
 
@@ -144,8 +142,7 @@ extension MaskedRecord {
     /// The same, and adds the bytes in which it has looked for words.
     @inline(__always)
     package func answers(_ query: borrowing Query, foldedBytes: inout Int) -> Bool {
-        if let field = query.arrangedBy, !mask.contains(field) { return false }
-        return query.filter.map { fulfils($0, foldedBytes: &foldedBytes) } ?? true
+        query.filter.map { fulfils($0, foldedBytes: &foldedBytes) } ?? true
     }
 
     /// Calls with the content of a field's value; with nil if it is null or not shown.

@@ -57,7 +57,7 @@ extension IndexPlanner {
     /// dataset has it. Those bound to values come first, then a range's, the order's or the group's.
     package func advice(for dataset: Dataset) -> [String] {
         var shown = filter.neededFields
-        if let field = query.arrangedBy { shown.insert(field) }
+        if let field = query.orderedBy { shown.insert(field) }
         let visible = visibility(of: shown)
         let wanted = ColumnTest.all([filter, visible])
         var (discrete, ranged, work) = ([Column](), [Column](), Self.workMax)

@@ -6,7 +6,9 @@ import Wire
 /// Where a scan or a count goes on. Sealed under the cluster's key: it holds the key of a record that its bearer may not see, and is worth
 /// something only to the principal it was made for, for the same selection, fields and order or group, while rights are what they were.
 struct PageToken: Equatable {
-    enum Use: UInt8 { case scan = 1, count = 2 }
+    /// `withheld` is an ordered scan among the records that withhold its field. Release 0.8.0 refuses such a token,
+    /// whose position it would misread.
+    enum Use: UInt8 { case scan = 1, count = 2, withheld = 3 }
 
     /// Where to go on: a key, or in an ordered scan the order's column and the key, as an index has them.
     enum Position: Equatable {

@@ -21,7 +21,7 @@ package struct Paging {
         let opened = PageToken(
             token, key: view.catalogue.tokenKey, principal: plan.principal, dataset: plan.dataset, selection: selection,
             fields: fields, arrangement: arrangement)
-        guard let opened, opened.use == use else { throw .error(WireError(.invalidToken)) }
+        guard let opened, (opened.use == .count) == (use == .count) else { throw .error(WireError(.invalidToken)) }
         guard holds(opened.rights, plan, view) else {
             throw .error(outdated(pausedUntil: plan.endOfPause { holds(opened.rights, $0, view) }))
         }
@@ -61,6 +61,7 @@ package struct Paging {
         // Nodes of release 0.1.0 go on with no other tokens than their own; above the first level there is none.
         let rights: PageToken.Rights =
             view.catalogue.level == .first ? .policy(view.state.policyIndex) : .plan(stamp(of: plan))
+        let use = use == .scan && !arrangement.isEmpty && start.isAmongWithheld ? .withheld : use
         return PageToken(use: use, principal: plan.principal, dataset: plan.dataset, rights: rights, position: position)
             .sealed(key: view.catalogue.tokenKey, selection: selection, fields: fields, arrangement: arrangement)
     }

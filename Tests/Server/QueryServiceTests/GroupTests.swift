@@ -52,7 +52,7 @@ import Wire
     }
 
     @Test(arguments: [[], [["unit", "ill"]], [["unit"], ["ill"]]])
-    func groupsAreTheSameWithAndWithoutIndexesAndLeaveOutWhatIsWithheld(_ indexes: [[String]]) async throws {
+    func groupsAreTheSameWithAndWithoutIndexesAndTheTotalHasWhatIsWithheld(_ indexes: [[String]]) async throws {
         let world = try await world(shops: 13) { ($0.examinedMax, $0.stepMilliseconds) = (1, .infinity) }
         try await world.index(indexes, of: "shops")
         let (owner, near) = (
@@ -60,7 +60,11 @@ import Wire
         )
         #expect(text(try await near.count(by: "unit")) == "13: u0 5 u1 4 u2 4")
         #expect(try world.lines().isEmpty)
-        #expect(text(try await near.count(by: "ill")) == "5: null 1 false 2 true 2")
+        let ill = try await near.count(by: "ill")
+        #expect(text(ill) == "13: null 1 false 2 true 2")
+        var tally = CountTally()
+        tally.add(ill)
+        #expect(tally.groups.last == KhoGroup(value: .withheld, records: 8))
         let line = try #require(try world.lines().first)
         #expect(line.event == .asked && line.fields == ["ill"] && line.selection == [.init("group", "ill")])
         #expect(text(try await owner.count(by: "ill")) == "13: null 1 false 6 true 6")

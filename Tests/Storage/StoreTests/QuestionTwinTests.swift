@@ -65,7 +65,10 @@ import Testing
         let questions = [Asked(order: "name DESC"), Asked(action: .count, group: "open")]
         #expect(try served(questions, by: [["name"], ["open"], ["open", "commune"]], under: withheld) == [nil, []])
         let indexes = [["commune", "name"], ["commune", "open"]]
-        #expect(try served(questions, by: indexes, under: withheld) == indexes)
+        // The other communes' records are counted too, and their entries would tell their values.
+        #expect(try served(questions, by: indexes, under: withheld) == [indexes[0], []])
+        let own = [Asked(action: .count, filter: "commune = '219'", group: "open")]
+        #expect(try served(own, by: [indexes[1]], under: withheld) == [indexes[1]])
     }
 
     @Test func groupsByValuesReadOnlyWhatAScanShows() throws {

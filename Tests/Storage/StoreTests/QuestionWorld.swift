@@ -254,8 +254,12 @@ final class QuestionWorld {
         }
         let answer = collector.result
         guard let order = question.order else { return answer }
+        let withholding = try answer.keys.indices.filter {
+            try Record(decoding: answer.records[$0], key: Array(answer.keys[$0].utf8))[order.column.field] == .withheld
+        }
         let positions = try zip(answer.keys, answer.records).map { key, bytes in
             var position: [UInt8] = []
+            if withholding.contains(where: { answer.keys[$0] == key }) { return position }
             IndexKey.append(order.column, of: try RecordView(bytes.span.bytes), to: &position)
             if order.isAlphabetical,
                 case .string(let text)? = try Record(decoding: bytes, key: Array(key.utf8))[order.column.field]
@@ -266,6 +270,7 @@ final class QuestionWorld {
         }
         var places = positions.indices.sorted { positions[$0].lexicographicallyPrecedes(positions[$1]) }
         if order.isDescending { places.reverse() }
+        places = places.filter { !withholding.contains($0) } + withholding
         return Answer(keys: places.map { answer.keys[$0] }, records: places.map { answer.records[$0] })
     }
 }

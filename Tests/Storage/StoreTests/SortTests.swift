@@ -32,6 +32,30 @@ import Testing
         }
     }
 
+    @Test(arguments: ["day", "day DESC", "name DESC", "vi(name) DESC"], [1, 7])
+    func recordsThatWithholdTheFieldComeLastInKeyOrder(_ order: String, _ rows: Int) throws {
+        let rights = [Right(fields: ["commune"]), Right(fields: ["day", "name"], condition: "commune = '219'")]
+        let world = try QuestionWorld(seed: 3, rights: rights)
+        try world.set(QuestionWorld.keys.map { ($0, world.row()) })
+        let others = QuestionWorld.keys.filter { world.rows[$0]?[0] != .string("219") }.sorted()
+        let indexes = [["commune", "day"], ["commune", "name"]]
+        var answers: [[String]] = []
+        for choices in [[[]], [indexes], [[], indexes]] as [[[[String]]]] {
+            let question = SortedQuestion(Asked(order: order), in: world, as: "b/sys")
+            question.rows = rows
+            try world.index(choices[0])
+            while !question.isOver {
+                if choices.count > 1, world.chance(4) { try world.index(world.pick(choices)) }
+                try question.step()
+            }
+            answers.append(question.outcome.answer.keys)
+        }
+        #expect(answers[0].count == 72)
+        #expect(Array(answers[0].suffix(others.count)) == others)
+        #expect(answers[1] == answers[0])
+        #expect(answers[2] == answers[0])
+    }
+
     /// Twin worlds differ in what is hidden. Some of the sorts exceed their bound.
     @Test(arguments: [UInt64(1), 2])
     func randomSortsAreRightAndTheSameInTwinWorlds(_ part: UInt64) throws {
@@ -69,11 +93,14 @@ import Testing
     }
 
     @Test(arguments: [1, 100, 300, 999, 1_000], [false, true])
-    func theFirstPositionsAreKeptInBoundedMemory(_ capacity: Int, _ isDescending: Bool) {
+    func theFirstPositionsAreKeptInBoundedMemory(_ capacity: Int, _ isDescending: Bool) throws {
+        let plan = try QuestionWorld(seed: 1, rights: []).plan("a/sys")
+        let query = try Query(.scan, filter: "", order: isDescending ? "day DESC" : "day", through: plan)
+        let column = SortColumn(try #require(query.order), plan.schema)
         var random = SeededRandom(seed: 1)
         let all: [[UInt8]] = (1_000..<2_000).map { Array(String($0).utf8) }
         for input in [all, all.reversed(), all.shuffled(using: &random)] {
-            var (first, mostBytes) = (FirstPositions(capacity: capacity, isDescending: isDescending), 0)
+            var (first, mostBytes) = (FirstPositions(capacity: capacity, by: column), 0)
             for position in input {
                 first.add(position, keyBytes: 1)
                 mostBytes = max(mostBytes, first.bytes.count)

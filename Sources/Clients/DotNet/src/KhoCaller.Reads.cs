@@ -52,10 +52,13 @@ public partial class KhoCaller
         Call.RunAsync(
             Settings, "count", dataset, call => new Counting(dataset, query, "").RunAsync(call), cancellationToken);
 
+    /// <summary>The value of the group whose records withhold the field.</summary>
+    public static object Withheld { get; } = Hidden.Withheld;
+
     /// <summary>Counts the selected records for each value of a field, ascending by value with null first.</summary>
     /// <remarks>
     /// The field is a bool or has a code list. With the right to scan, it may also be a string, int64 or date that is
-    /// not personal. Records that withhold it are left out.
+    /// not personal. Records that withhold it come last, with the value <see cref="Withheld"/>.
     /// </remarks>
     public virtual Task<IReadOnlyList<(object? Value, long Count)>> CountByAsync(
         string dataset, string field, KhoQuery? query = null, CancellationToken cancellationToken = default) =>

@@ -24,8 +24,9 @@ extension JSONText {
         beginArray()
         for group in groups {
             begin()
-            name("value")
+            name(group.value == .withheld ? "withheld" : "value")
             switch group.value {
+            case .withheld: bool(true)
             case .bool(let value): bool(value)
             case .string(let code): string(code)
             case .int64(let number): int(number)

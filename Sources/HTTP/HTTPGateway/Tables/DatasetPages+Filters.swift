@@ -88,7 +88,7 @@ extension DatasetPages {
     /// because the content security policy allows no `style`.
     private func bars(_ values: [String], of counts: FieldCounts, _ choice: RecordChoice, _ names: CodeNames) -> HTML {
         let (field, tally) = (counts.field, counts.tally)
-        guard !values.isEmpty else {
+        guard !values.isEmpty || tally.withheld > 0 else {
             return
                 """
                 <p class=\"soft\">\
@@ -111,6 +111,11 @@ extension DatasetPages {
             let state: HTML = isChosen ? " aria-current=\"true\" title=\"\(words.say("Remove"))\"" : ""
             return "<li>\(link(to: choice.filtering(field, by: isChosen ? nil : value), state, content))</li>\n"
         }
-        return "<ul class=\"bars\">\(items)</ul>"
+        // No filter can choose these records, so they have no link.
+        let withheld: HTML = """
+            <li class="soft">\(words.say("‹withheld›")) \
+            <b>\(tally.isComplete ? "" : "≥ ")\(words.number(tally.withheld))</b></li>
+            """
+        return "<ul class=\"bars\">\(items + (tally.withheld > 0 ? [withheld] : []))</ul>"
     }
 }

@@ -16,6 +16,8 @@ struct Tally: Equatable, Sendable {
     static let refused = Tally(steps: 1, isRefused: true)
 
     var isComplete: Bool { steps > 0 && token.isEmpty }
+    /// The records that are in no group, since they withhold the field.
+    var withheld: UInt64 { groups.values.reduce(records) { $0 - min($0, $1) } }
 
     mutating func add(_ step: Counted) {
         records += step.records

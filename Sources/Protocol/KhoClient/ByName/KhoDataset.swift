@@ -69,7 +69,7 @@ public struct KhoDataset: Sendable {
     }
 
     /// `count` for each value of a field: a `bool`, or one with a code list that the caller sees. The groups ascend by
-    /// value, null first. Records that withhold the field are left out, and so are values that no record has. With
+    /// value, null first. Records that withhold the field form the last group, whose value is `.withheld`. With
     /// the right to scan, any `string`, `int64` or `date` that is not personal will do too, up to 1,000 values.
     public func countBy(
         _ field: String, prefix: String = "", from: String = "", to: String? = nil, where filter: String = ""
@@ -83,7 +83,7 @@ public struct KhoDataset: Sendable {
     /// The records that `count` counts, in the order of their keys, read as they are asked for.
     ///
     /// - Parameter order: one column in place of the key, as `licence_date DESC` or `vi(owner)`. Over 100,000
-    ///   records need an index (`KhoError.isNoIndex`). Null is lowest. Records that withhold the field are left out.
+    ///   records need an index (`KhoError.isNoIndex`). Null is lowest. Records that withhold the field come last.
     public func scan(
         prefix: String = "", from: String = "", to: String? = nil, where filter: String = "", order: String = "",
         limit: Int? = nil, fields: [String]? = nil

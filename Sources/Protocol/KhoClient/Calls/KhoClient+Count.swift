@@ -4,7 +4,7 @@ import Wire
 
 /// The records that have one value in the field by which they were counted.
 public struct KhoGroup: Equatable, Sendable {
-    /// A `bool`, `string`, `int64`, `date` or `null`.
+    /// A `bool`, `string`, `int64`, `date`, `null` or `withheld`.
     public let value: Value
     /// The number of records, at least 1.
     public let records: Int
@@ -25,11 +25,13 @@ package struct CountTally: Sendable {
 
     package init() {}
 
-    /// The groups, ascending by value, null first.
+    /// The groups, ascending by value, null first. Records that are in no group come last, as `withheld`.
     package var groups: [KhoGroup] {
-        sums.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map {
+        let shown = sums.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map {
             KhoGroup(value: $0.value.value, records: Int(clamping: $0.value.records))
         }
+        let rest = sums.values.reduce(records) { $0 - min($0, $1.records) }
+        return rest == 0 ? shown : shown + [KhoGroup(value: .withheld, records: Int(clamping: rest))]
     }
 
     package mutating func add(_ step: Counted) {
@@ -75,7 +77,7 @@ extension KhoClient {
     }
 
     /// `count` for each value of a field: a `bool`, or one with a code list that the caller sees. The groups ascend by
-    /// value, null first. Records that withhold the field are left out, and so are values that no record has. With
+    /// value, null first. Records that withhold the field form the last group, whose value is `.withheld`. With
     /// the right to scan, any `string`, `int64` or `date` that is not personal will do too, up to 1,000 values.
     ///
     /// - Parameter field: its name, as in a filter.

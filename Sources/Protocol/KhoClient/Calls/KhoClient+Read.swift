@@ -134,7 +134,7 @@ extension KhoClient {
     ///
     /// - Parameters:
     ///   - order: one column in place of the key, as `licence_date DESC` or `vi(owner)`. Over 100,000 records need
-    ///     an index (`KhoError.isNoIndex`). Null is lowest, and records that withhold the field are left out. A record
+    ///     an index (`KhoError.isNoIndex`). Null is lowest, and records that withhold the field come last. A record
     ///     whose value changes meanwhile may come twice or not at all.
     ///   - limit: records in all; nil for no limit.
     public func scan(

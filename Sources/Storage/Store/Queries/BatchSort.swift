@@ -57,11 +57,11 @@ package final class BatchSort {
         guard let from = nextKey else { return }
         var pass: QueryPlan = try view.search(search.query.unordered, through: search.plan)
         (pass.raceEntries, pass.readsDataset, pass.visibleLeft) = (search.raceEntries, search.readsDataset, recordsLeft)
-        var first: FirstPositions = kept.take() ?? FirstPositions(capacity: rows, isDescending: column.isDescending)
+        var first: FirstPositions = kept.take() ?? FirstPositions(capacity: rows, by: column)
         var (position, hasLongKey, textBytes): ([UInt8], Bool, Int) = ([], false, 0)
         let end: ReadView.ScanEnd = try view.find(&pass, from: from, keys: keys, examinedMax: examinedMax) {
             key, record in
-            guard column.position(of: record, key: key, into: &position) else { return true }
+            column.position(of: record, key: key, into: &position)
             hasLongKey = key.byteCount > column.keyBytesMax
             if column.includes(position, from: start) { first.add(position, keyBytes: key.byteCount) }
             textBytes += column.textBytes(of: record)
@@ -94,9 +94,8 @@ package final class BatchSort {
             var foldedBytes: Int = 0
             let wantsMore: Bool? = try view.get(key, through: search.plan, for: query.action) { record in
                 foldedBytes = column.textBytes(of: record)
-                guard record.answers(query, foldedBytes: &foldedBytes),
-                    column.position(of: record, key: key.span.bytes, into: &position),
-                    position[...] == bytes[entry.position]
+                column.position(of: record, key: key.span.bytes, into: &position)
+                guard record.answers(query, foldedBytes: &foldedBytes), position[...] == bytes[entry.position]
                 else { return true }
                 return body(key.span.bytes, record)
             }

@@ -19,11 +19,13 @@ struct FirstPositions {
     /// Whether a position was left out.
     private(set) var isCut: Bool = false
     private let capacity: Int
-    /// -1 if descending, otherwise 1.
-    private let sign: Int
+    private let column: SortColumn
 
     /// - Parameter capacity: at least 1.
-    init(capacity: Int, isDescending: Bool) { (self.capacity, sign) = (capacity, isDescending ? -1 : 1) }
+    init(capacity: Int, by column: SortColumn) {
+        self.capacity = capacity
+        self.column = column
+    }
 
     /// Takes a position that ends in a key of so many bytes.
     mutating func add(_ position: [UInt8], keyBytes: Int) {
@@ -35,14 +37,14 @@ struct FirstPositions {
 
     private func followsKept(_ position: [UInt8]) -> Bool {
         let (all, last): ([UInt8], Range<Int>) = (bytes, entries[capacity - 1].position)
-        return sign * position.span.bytes.order(all.span.bytes.extracting(last)) > 0
+        return column.compare(position.span.bytes, all.span.bytes.extracting(last)) > 0
     }
 
     /// Sorts the entries, and drops those beyond the capacity.
     mutating func sort() {
-        let (all, sign): ([UInt8], Int) = (bytes, sign)
+        let (all, column): ([UInt8], SortColumn) = (bytes, column)
         func precedes(_ a: Entry, _ b: Entry) -> Bool {
-            sign * all.span.bytes.extracting(a.position).order(all.span.bytes.extracting(b.position)) < 0
+            column.compare(all.span.bytes.extracting(a.position), all.span.bytes.extracting(b.position)) < 0
         }
         entries.sort(by: precedes)
         guard entries.count > capacity else { return }

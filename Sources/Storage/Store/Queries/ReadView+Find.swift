@@ -28,10 +28,16 @@ extension ReadView {
                 guard let sort = search.sort else { unreachable("an order has neither an index nor a sort") }
                 return try sort.step(&search, order, from: start, keys: keys, examinedMax: examinedMax, in: self, body)
             }
+            if let field = query.orderedBy, start.isAmongWithheld {
+                return try find(withholding: field, &search, from: start, keys: keys, examinedMax: examinedMax, body)
+            }
             var ranges = EntryRange.all(of: search.paths[0], isOrdered: true)
             for slot in ranges.indices { ranges[slot].resume(start, backwards: order.isDescending) }
             let keys = KeyRange(from: keys.from, to: keys.to, prefix: keys.prefix)
-            return try merge(ranges, of: search.paths[0], keys, &search, examinedMax: examinedMax, body)
+            let end = try merge(ranges, of: search.paths[0], keys, &search, examinedMax: examinedMax, body)
+            guard end.isComplete, IndexPlanner(query, through: search.plan, schema: search.schema).mayWithholdOrder
+            else { return end }
+            return ScanEnd(lastKey: [SortColumn.withheld], isComplete: false)
         }
         if case let .at(key) = start, key.isEmpty { start = .at(keys.from) }
         if let terms = query.keys {
@@ -59,6 +65,25 @@ extension ReadView {
             &search, from: start, to: keys.to, prefix: keys.prefix, examinedMax: examinedMax, body)
         search.scanned += end.examined
         return end
+    }
+
+    /// The end of an order that an index serves: the records that withhold its field. Their entries would tell their
+    /// values, so they are found as the same selection without an order would be.
+    private func find(
+        withholding field: FieldID, _ search: inout QueryPlan, from start: Start,
+        keys: (from: [UInt8], to: [UInt8]?, prefix: [UInt8]), examinedMax: Int, _ body: Found
+    ) throws(StoreError) -> ScanEnd {
+        var pass = try self.search(search.query.unordered, through: search.plan)
+        pass.raceEntries = search.raceEntries
+        pass.readsDataset = search.readsDataset
+        let key = Array(start.first.dropFirst())
+        let from = Start.at(key.lexicographicallyPrecedes(keys.from) ? keys.from : key)
+        let end = try find(&pass, from: from, keys: keys, examinedMax: examinedMax) { key, record in
+            record.mask.contains(field) ? true : body(key, record)
+        }
+        search.effort = pass.effort
+        search.scanned = pass.scanned
+        return ScanEnd(lastKey: end.lastKey.map { [SortColumn.withheld] + $0 }, isComplete: end.isComplete)
     }
 
     /// Reads the record of an entry, through the mask and the whole filter. False if `body` says so.
@@ -172,6 +197,9 @@ extension ReadView {
 }
 
 extension ReadView.Start {
+    /// In an order by a field: whether only records that withhold the field follow.
+    package var isAmongWithheld: Bool { first.first == SortColumn.withheld }
+
     /// The least key that it includes.
     fileprivate var first: [UInt8] {
         switch self {

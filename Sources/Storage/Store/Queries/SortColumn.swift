@@ -5,8 +5,11 @@ import Records
 /// Makes the positions of an order from records: the column as an index has it, or its key by `Alphabet`; then the
 /// record's key. In the order of the keys' bytes a position is the key alone.
 struct SortColumn {
+    /// Stands for the column in the position of a record that withholds it. No column begins with this byte.
+    static let withheld: UInt8 = 2
+
     let kind: ValueKind
-    let isDescending: Bool
+    private let isDescending: Bool
     /// The longest key whose position fits a page token.
     let keyBytesMax: Int
     /// Nil for the key.
@@ -21,11 +24,12 @@ struct SortColumn {
         isAlphabetical = order.isAlphabetical
     }
 
-    /// Replaces `out` with the record's position. Returns false if the record withholds the field.
-    func position(of record: borrowing MaskedRecord, key: RawSpan, into out: inout [UInt8]) -> Bool {
+    /// Replaces `out` with the record's position.
+    func position(of record: borrowing MaskedRecord, key: RawSpan, into out: inout [UInt8]) {
         out.removeAll(keepingCapacity: true)
-        if let column {
-            guard record.mask.contains(column.field) else { return false }
+        if let column, !record.mask.contains(column.field) {
+            out.append(Self.withheld)
+        } else if let column {
             record.withContent(of: column.field) { (content: UnsafeRawBufferPointer?) in
                 guard let content else { return IndexKey.append(Value.null, to: &out) }
                 guard isAlphabetical else {
@@ -39,7 +43,6 @@ struct SortColumn {
             key.withUnsafeBytes { Alphabet.appendKey(of: $0, to: &out) }
         }
         key.withUnsafeBytes { out.append(contentsOf: $0) }
-        return true
     }
 
     /// The bytes of the record's text, which `position` may have to fold or hash; 0 for other columns.
@@ -51,13 +54,19 @@ struct SortColumn {
     /// Whether a scan that goes on from `start` reaches this position.
     func includes(_ position: [UInt8], from start: ReadView.Start) -> Bool {
         switch start {
-        case let .at(bound): bound.isEmpty || compare(position, bound) >= 0
-        case let .after(bound): compare(position, bound) > 0
+        case let .at(bound): bound.isEmpty || compare(position.span.bytes, bound.span.bytes) >= 0
+        case let .after(bound): compare(position.span.bytes, bound.span.bytes) > 0
         }
     }
 
-    private func compare(_ a: [UInt8], _ b: [UInt8]) -> Int {
-        a.span.bytes.order(b.span.bytes) * (isDescending ? -1 : 1)
+    /// Negative if the first position precedes the second. Withheld columns come last in both directions.
+    func compare(_ a: RawSpan, _ b: RawSpan) -> Int {
+        isDescending && !isWithheld(a) && !isWithheld(b) ? b.order(a) : a.order(b)
+    }
+
+    /// Whether the position is that of a record which withholds the column.
+    func isWithheld(_ position: RawSpan) -> Bool {
+        column != nil && position.withUnsafeBytes { $0.first == Self.withheld }
     }
 }
 

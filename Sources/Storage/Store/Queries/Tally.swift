@@ -46,10 +46,11 @@ package struct Tally {
         return kind == .bool ? .bool(number != 0) : .int64(number)
     }
 
-    /// Counts a record that shows the group's field. False, and nothing is counted, if there is no space for its group.
+    /// Counts a record, in no group if it withholds the field. False, and nothing is counted, if there is no space for
+    /// its group.
     @inline(__always)
     package mutating func add(_ record: borrowing MaskedRecord) -> Bool {
-        if case .none = field {
+        guard let id = field?.id, record.mask.contains(id) else {
             records += 1
             return true
         }

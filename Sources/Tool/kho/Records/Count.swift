@@ -60,6 +60,7 @@ struct CountCommand: AsyncParsableCommand {
         let hasNames = field.codeList != nil
         let groups = reply.value.map { group -> Document in
             var (value, name) = (Document.null, Document.null)
+            if group.value == .withheld { value = .withheld }
             if case .bool(let truth) = group.value { value = .bool(truth) }
             if case .int64(let number) = group.value { value = .int(number) }
             if case .date(let date) = group.value { value = .string(date.text) }

@@ -20,9 +20,12 @@ internal sealed class Counting(string code, KhoQuery? query, string group) : Dat
 
     public async ValueTask<IReadOnlyList<(object? Value, long Count)>> GroupsAsync(Call call)
     {
-        await RunAsync(call).ConfigureAwait(false);
+        var rest = await RunAsync(call).ConfigureAwait(false) - _sums.Values.Sum();
         var groups = _sums.Select(sum => (Value: sum.Key is DBNull ? null : sum.Key, Count: sum.Value));
-        return [.. groups.OrderBy(each => each.Value, ByValue)];
+        var sorted = groups.OrderBy(each => each.Value, ByValue).ToList();
+        // A node puts the records that withhold the field in no group.
+        if (rest > 0) sorted.Add((KhoCaller.Withheld, rest));
+        return sorted;
     }
 
     protected override async ValueTask<(long Value, Info? Info)> AskAsync(Call call, KhoDataset dataset)

@@ -173,11 +173,14 @@ public class Caller {
         return new Counting(this, query, "").records(dataset(dataset));
     }
 
+    /** The key under which {@link #countBy} has the records that withhold the field. */
+    public static final Object WITHHELD = Value.Hidden.WITHHELD;
+
     /**
      * The same for each value of a field: a truth value, or a field with a code list that this caller sees. With the
      * right to scan, any string, int64 or date that is not personal will do too, up to 1,000 values. The map's keys are
      * {@code Boolean}, {@code String}, {@code Long} or {@code LocalDate}, and ascend; null, for records without a value,
-     * is the first. Records that withhold the field are left out, and so are values that no record has.
+     * is the first. Records that withhold the field come last, under the key {@link #WITHHELD}.
      */
     public Map<Object, Long> countBy(String dataset, String field, Query query) {
         if (field.isEmpty()) throw KhoException.invalid("name the field to count by");

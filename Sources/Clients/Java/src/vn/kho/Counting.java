@@ -31,11 +31,13 @@ final class Counting {
         return new Reading(caller, code, null, attempt).ask((seen, fields) -> ask(seen));
     }
 
-    /** Ascending by value, null first. */
+    /** Ascending by value, null first. The records that a node has put in no group come last. */
     Map<Object, Long> groups(String code) {
         records(code);
         Map<Object, Long> sorted = new LinkedHashMap<>();
         sums.keySet().stream().sorted(BY_VALUE).forEach(value -> sorted.put(value, sums.get(value)));
+        long rest = records - sums.values().stream().mapToLong(Long::longValue).sum();
+        if (rest > 0) sorted.put(Caller.WITHHELD, rest);
         return Collections.unmodifiableMap(sorted);
     }
 

@@ -81,9 +81,23 @@ public final class KhoRecord {
         return names;
     }
 
-    /** The fields that are shown, with their values of the types that {@link Kind} names; null where there is none. */
+    /**
+     * The fields that are shown, with their values of the types that {@link Kind} names; null where there is none.
+     * Asking the map for a withheld field throws, since null or a default would pass for its value.
+     */
     public Map<String, Object> fields() {
-        Map<String, Object> shown = new LinkedHashMap<>(fields);
+        Map<String, Object> shown = new LinkedHashMap<>(fields) {
+            @Override
+            public Object get(Object field) {
+                return getOrDefault(field, null);
+            }
+
+            @Override
+            public Object getOrDefault(Object field, Object otherwise) {
+                if (fields.get(field) instanceof Value.Hidden) return KhoRecord.this.get((String) field);
+                return super.getOrDefault(field, otherwise);
+            }
+        };
         shown.values().removeIf(value -> value instanceof Value.Hidden);
         return Collections.unmodifiableMap(shown);
     }

@@ -65,7 +65,7 @@ public final class Query {
     /**
      * A scan by one column in place of the key, as {@code licence_date DESC} or {@code vi(owner)} for the Vietnamese
      * alphabet. Over 100,000 records need an index (error 3009): see {@link Dataset#orders}. Null is lowest, and
-     * records that withhold the field are left out.
+     * records that withhold the field come last.
      */
     public Query order(String column) {
         return new Query(prefix, from, to, condition, column(column), fields, limit);

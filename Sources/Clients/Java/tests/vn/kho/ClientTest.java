@@ -865,7 +865,7 @@ public final class ClientTest {
             return true;
         };
         String groups = client(node).countBy("d", "name", Query.all()).toString();
-        check(groups.equals("{null=4, a=3, b=3}"), groups);
+        check(groups.equals("{null=4, a=3, b=3, WITHHELD=5}"), groups);
     }
 
     @Case
