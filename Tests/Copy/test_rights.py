@@ -13,7 +13,7 @@ PAUSE = "--urgent --until 2099-01-01 --reason Test"
 
 class SQLite(Case):
     def follow(self, *options):
-        process = self.start("--follow", DELETE, *options)
+        process = self.start("--follow", *options)
         until(lambda: "is whole" in self.log.read_text())
         return process
 
@@ -36,6 +36,16 @@ class SQLite(Case):
         self.assertEqual(self.rows(), [])
         self.cluster.kho(f"agreement approve {self.code}-a")
         self.copy_and_check()
+
+    def test_a_revocation_after_a_suspension_deletes_unless_an_option_keeps(self):
+        self.copy()
+        self.cluster.kho(f"agreement suspend {self.code}-a")
+        self.copy(status=3)
+        self.cluster.kho(f"agreement revoke {self.code}-a")
+        self.copy("--keep-when-revoked", status=3)
+        self.assertEqual(len(self.rows()), 6)
+        self.copy(status=3)
+        self.assertEqual(self.rows(), [])
 
     def test_no_pause_takes_a_column(self):
         self.copy()

@@ -114,7 +114,8 @@ def _parser() -> _Parser:
         "với --follow, thời gian giữa hai lần quét nếu không theo dõi được thay đổi (mặc định: một ngày)",
         "SECONDS",
     )
-    add("--delete-when-revoked", "empty the table when the right is gone", "xóa mọi dòng khi không còn quyền")
+    add("--keep-when-revoked", "keep the rows when the right is gone", "giữ các dòng khi không còn quyền")
+    add("--delete-when-revoked", "empty the table during a suspension too", "xóa mọi dòng cả khi bị đình chỉ")
     add("--anew", "copy again, also for another caller or cluster", "sao chép lại, kể cả với bên gọi hay cụm khác")
     add("--purpose", "purpose, for the disclosure log", "mục đích, để ghi vào nhật ký khai thác", "TEXT")
     add("--case", "case number, for the disclosure log", "số hồ sơ, để ghi vào nhật ký khai thác", "NUMBER")
@@ -133,6 +134,9 @@ def _options() -> Options:
         )
     if not re.fullmatch(r"[1-9][0-9]{0,7}", given.interval):
         raise Failure(Exit.USAGE, "--interval is 1 to 99999999 seconds", "--interval là từ 1 đến 99999999 giây")
+    if given.keep_when_revoked and given.delete_when_revoked:
+        options = "--keep-when-revoked, --delete-when-revoked"
+        raise Failure(Exit.USAGE, f"give only one of {options}", f"chỉ nêu một trong hai: {options}")
     given.interval = int(given.interval)
     if given.table is None:
         given.table = re.sub("[-.]", "_", given.dataset)

@@ -34,6 +34,7 @@ class Options:
     token_file: str | None
     follow: bool
     interval: int
+    keep_when_revoked: bool
     delete_when_revoked: bool
     anew: bool
     purpose: str
@@ -119,7 +120,7 @@ class Copier:
                     raise Transient(Exit.LATER, *self._stall(error)) from None
                 if error.number != DENIED:
                     raise
-                raise _NoRight(*self._origin()) from None
+                raise _NoRight(*self._origin(), self._caller.lapse(self._options.dataset) == "suspended") from None
 
     def _stall(self, error: kho.KhoError) -> tuple[str, str]:
         """A pause or a limit may last for days. Removes what is known to be withdrawn; the texts warn of the rest."""
@@ -287,7 +288,7 @@ class Copier:
             f"{name} là bản sao từ một cụm khác; hãy kiểm tra --context hoặc thay các dòng bằng --anew",
         )
 
-    def _refused(self, principal: str, cluster: str) -> Failure:
+    def _refused(self, principal: str, cluster: str, is_suspended: bool) -> Failure:
         """The right is gone only if the cluster that gave the copy refuses the principal that got it."""
         code, name = self._options.dataset, self._progress.name
         if not self._gave_copy(principal, cluster):
@@ -307,19 +308,16 @@ class Copier:
                 f"KHO-2003 cụm {cluster} không có tập dữ liệu {code} mà {principal}{vietnamese} được quét; "
                 "hãy kiểm tra mã và --context",
             )
-        self._target.revoke(self._options.delete_when_revoked)
+        options = self._options
+        self._target.revoke(options.delete_when_revoked or not (is_suspended or options.keep_when_revoked))
         english, vietnamese = f"KHO-2003 the right to copy {code} is gone", f"KHO-2003 không còn quyền sao chép {code}"
         if not self._progress.records:
             return Failure(Exit.REVOKED, f"{english}; {name} is empty now", f"{vietnamese}; {name} hiện đã trống")
-        return Failure(
-            Exit.REVOKED,
-            f"{english}; stop using {name}, or empty it with --delete-when-revoked",
-            f"{vietnamese}; hãy ngừng dùng {name} hoặc xóa các dòng bằng --delete-when-revoked",
-        )
+        return Failure(Exit.REVOKED, f"{english}; stop using {name}", f"{vietnamese}; hãy ngừng dùng {name}")
 
 
 class _NoRight(Exception):
-    """A scan is refused, and no pause is the reason. The arguments are the principal and the cluster's id."""
+    """A scan is refused, and no pause is the reason. The arguments are those of `Copier._refused`."""
 
 
 def _can_follow(dataset: kho.Dataset) -> bool:
