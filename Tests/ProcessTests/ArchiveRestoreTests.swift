@@ -184,11 +184,28 @@ extension ProcessTests {
             ])
         FileAccess.removeTree(site.data)
         truncate(piece, off_t(try FileAccess.bytes(piece).count - 1))
-        for (words, warning) in [(site.restore, "knows nothing after"), (site.extract + ["houses"], "knows no later")] {
+        for (words, warning) in [(site.restore, "knows nothing after"), (site.extract + ["houses"], "known through")] {
             try site.expect(2, words + ["--at", "35"], says: piece, "--force")
             try site.expect(0, words.map { $0 == site.archive.folder ? backup : $0 }, says: warning)
         }
         try site.expect(0, site.extract + ["houses", "--at", "35", "--force"], says: "may hide erasures")
+    }
+
+    @Test func anExtractionOfABackupRepeatsTheErasuresBesideIt() async throws {
+        let site: LostSite = try LostSite()
+        defer { site.small.end() }
+        let backup: String = try site.archive.backUp(), moved: String = site.small.folder + "/moved.kho"
+        try site.archive.erase("k21")
+        try site.archive.piece(51...51)
+        try FileAccess.create(moved, try FileAccess.bytes(backup), mode: 0o600)
+        func extract(_ file: String) -> [String] {
+            site.extract.map { $0 == site.archive.folder ? file : $0 } + ["houses"]
+        }
+        for words in [extract(backup), extract(moved) + ["--archive", site.archive.folder]] {
+            let records = try site.expect(0, words, says: "are left out: 1", "name 22")
+            #expect(!records.contains("name 21"))
+        }
+        try site.expect(0, extract(moved) + ["--force"], says: "name 21")
     }
 
     @Test func aLostHistoryIsRestoredOnlyByForce() async throws {

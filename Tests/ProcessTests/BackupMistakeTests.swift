@@ -47,7 +47,9 @@ extension ProcessTests {
         ] {
             #expect(try cluster.run(words, as: "s1").status == 64, "\(words)")
         }
-        #expect(try cluster.run(extract + [file]).errors.contains("--exact --context "))
+        // No archive tells which of its persons were erased since.
+        #expect(try cluster.run(extract + [file]).status == 2)
+        #expect(try cluster.run(extract + [file, "--force"]).errors.contains("--exact --context "))
         let trimming = try cluster.run(["import", "things", "-f", file, "--dry-run"], as: "s1")
         #expect(trimming.errors.contains("line 1") && trimming.errors.contains("--exact"), "\(trimming.errors)")
         let spoiled = try await small.succeed(["cluster", "verify"])

@@ -22,7 +22,7 @@ kho() {
 restore_from_backup() {
     # The node refuses a backup while that of `kho start` runs.
     until kho node backup n1 today.kho; do sleep 1; done
-    kho node extract today.kho --backup-key backup.key --dataset ho-kinh-doanh --to lost.jsonl
+    kho node extract today.kho --archive archive --backup-key backup.key --dataset ho-kinh-doanh --to lost.jsonl
     kho import ho-kinh-doanh -f lost.jsonl --exact --context owner
     kho cluster verify --timeout 1m
 }

@@ -1,5 +1,4 @@
 import Access
-import Backup
 import Catalogue
 import Core
 import Records
@@ -14,20 +13,18 @@ package struct BackupRecords {
     package let content: String
     private let store: StateStore
 
-    /// Reads the whole backup into an empty scratch folder.
-    package init(
-        _ file: BackupFile, key: BackupKey, dataset code: String, in folder: String, progress: (UInt64) -> Void
-    ) throws(RestoreError) {
-        let opened = try BackupContent.open(file, key: key, in: folder, progress: progress)
-        store = opened.store
-        content = opened.content.datasets.first { $0.code == code }?.content ?? RecordsDigest().description
-        let found = try Self.reading(store) { view throws(StoreError) in
-            (view.catalogue.dataset(code: code), view.catalogue.datasets.map(\.code))
+    /// Rescans a backup's state, from which the caller has removed what was erased later.
+    package init(_ state: ScratchState, dataset code: String) throws(RestoreError) {
+        store = state.store
+        let (catalogue, all) = try Self.reading(store) { view throws(StoreError) in
+            (view.catalogue, try view.rescan() ?? [])
         }
-        guard let dataset = found.0 else {
-            throw .noDataset("\(code)\(NearestName.hint(code, among: found.1))")
+        guard let dataset = catalogue.dataset(code: code) else {
+            throw .noDataset("\(code)\(NearestName.hint(code, among: catalogue.datasets.map(\.code)))")
         }
+        guard all.allSatisfy(\.isSound) else { throw .node(.store(.corruptRecord(dataset: dataset.id))) }
         self.dataset = dataset
+        content = (all.first { $0.dataset == dataset.id }?.content ?? RecordsDigest()).description
     }
 
     /// Rescans the replay's state, of whose catalogue the dataset is.
@@ -39,6 +36,11 @@ package struct BackupRecords {
     /// The code of the agency that owns the dataset.
     package var owner: String {
         (try? Self.reading(store) { view throws(StoreError) in view.catalogue.agency(dataset.owner)?.code }) ?? ""
+    }
+
+    /// The cluster's level.
+    package var level: Level {
+        (try? Self.reading(store) { view throws(StoreError) in view.catalogue.level }) ?? .first
     }
 
     /// The dataset as `kho apply` takes it.

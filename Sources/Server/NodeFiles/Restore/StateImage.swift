@@ -14,6 +14,13 @@ package struct StateImage {
     /// The next chunk, with the bytes of the file or the entries of the state so far; nil after the last.
     let next: () throws(RestoreError) -> (chunk: [UInt8], progress: UInt64)?
 
+    /// The cluster whose state it is.
+    package var former: FormerCluster {
+        FormerCluster(
+            name: description.clusterName, id: description.cluster, membership: header.membership, last: header.applied,
+            time: header.time.milliseconds)
+    }
+
     /// Reads the beginning of the file.
     package init(_ file: BackupFile, key: BackupKey) throws(RestoreError) {
         var reader: BackupReader

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Authority
+import Backup
 import Catalogue
 import ClusterAdmin
 import Console
@@ -23,6 +24,9 @@ extension NodeCommand {
                 For a dataset that was lost by mistake, such as by a wrong import. The file has all fields, as the dataset's \
                 owner sees them; kho import --exact brings the records back unchanged.
 
+                Records that were erased later are left out, as far as an archive knows them: the one of --archive, \
+                and the files beside the backup. Without an archive, a dataset with personal data needs --force.
+
                 Needs as much space in --scratch as kho node verify.
                 """)
 
@@ -45,8 +49,13 @@ extension NodeCommand {
         var format: ExportFormat?
         @Flag(help: "Write CSV for a spreadsheet: add a byte order mark, and escape formulas.")
         var bom: Bool = false
+        @OptionGroup var text: ExactTextOption
+        @Option(
+            help: ArgumentHelp("With a backup: archive whose later erasures are repeated.", valueName: "directory"),
+            completion: .directory)
+        var archive: String?
         @OptionGroup var scratch: ScratchOptions
-        @Flag(help: "With an archive: extract despite a later gap, which may hide erasures.")
+        @Flag(help: "Extract although later erasures may be unknown: the archive has a gap, or there is none.")
         var force: Bool = false
 
         func run() throws {
@@ -56,39 +65,69 @@ extension NodeCommand {
                     "a workbook cannot hold every value", remedy: "--format jsonl, which kho import reads")
             }
             guard !bom || format == .csv else { throw CommandError.usage("--bom is for CSV", remedy: "--format csv") }
+            _ = try text.dialect(bom: bom)
             try ProtectedFiles.check(target, inputs: [sealed.file, sealed.key])
             if let definition, FileAccess.exists(definition) || definition == target {
                 throw CommandError.usage("--definition needs a new file of its own", remedy: "another file name")
             }
-            if try moment.isArchive(sealed.file) { return try extractFromArchive(format) }
+            guard try moment.isArchive(sealed.file) else { return try extractFromBackup(format) }
+            guard archive == nil else { throw CommandError.usage("--archive is for a single backup") }
+            try extractFromArchive(format)
+        }
+
+        private func extractFromBackup(_ format: ExportFormat) throws {
             let (file, key) = try sealed.open()
+            let former = try told { () throws(RestoreError) in try StateImage(file, key: key).former }
+            let archives = try ReachedArchives(
+                after: NewClusterSource(.backup(path: sealed.file), of: former), named: archive, orOf: nil,
+                key: sealed.key, ignoring: moment.ignored.ignoreErasuresOf)
             let folder: ArchiveScratch = try scratch.make(for: file)
             defer { folder.remove() }
-            let bar = WorkBar("read", total: Int(file.bytes), unit: "bytes")
-            let records: BackupRecords
-            do throws(RestoreError) {
-                records = try BackupRecords(file, key: key, dataset: dataset, in: folder.path + "/state") {
-                    bar.update(Int($0))
-                }
-            } catch { throw NodeCommand.scratchFailure(error, sealed, check: false) }
-            bar.finish()
+            let erasures = try self.erasures(after: archives.account, isArchived: archives.isArchived, in: folder)
+            let state = try sealed.copy(key: key, in: folder)
+            let removals = try replaying { () throws(ReplayError) in try state.erase(erasures) }
+            let erased = try erasures.admit(removals.filter { $0.dataset == dataset }, in: former.id, force: force)
+            let records = try told { () throws(RestoreError) in try BackupRecords(state, dataset: dataset) }
+            let highest = records.dataset.schema.fields.map(\.sensitivity).reduce(records.dataset.keySensitivity, max)
+            guard archives.isArchived || force || highest < .personal else {
+                throw CommandError.checkFailed(
+                    "no archive is beside the backup, so the file would have the records that were erased since",
+                    remedy: "--archive with the archive's directory, or --force")
+            }
+            erasures.tell(erased: erased, at: records.level)
             folder.remove()
             if let target { folder.remove(onInterruption: OutputFile.part(of: target)) }
-            StandardStreams.warn(LaterErasures.unknownToBackup)
             try write(records, format)
+        }
+
+        /// Finds the later erasures, and refuses a gap that may hide some.
+        private func erasures(
+            after account: GateAccount, isArchived: Bool = true, missing: [Message] = [], option: String? = nil,
+            in folder: ArchiveScratch
+        ) throws(CommandError) -> LaterErasures {
+            let erasures = try replaying(option: option) { () throws(ReplayError) in
+                try LaterErasures(account, in: folder.path)
+            }
+            let message: Message = "the archive has a gap after this moment, which may hide erasures"
+            if isArchived { try account.passGaps(message, and: missing, force: force) }
+            account.warnOfOtherHistories()
+            // No archive shows whether its node has stalled.
+            StandardStreams.note("erasures are known through \(account.end.phrase)")
+            return erasures
+        }
+
+        private func told<T>(_ body: () throws(RestoreError) -> T) throws(CommandError) -> T {
+            do throws(RestoreError) { return try body() } catch {
+                throw NodeCommand.failure(error, sealed, check: false)
+            }
         }
 
         private func extractFromArchive(_ format: ExportFormat) throws {
             let found: FoundMoment = try moment.find(in: sealed)
             let folder: ArchiveScratch = try scratch.make(for: [found.cluster])
             defer { folder.remove() }
-            let account = try found.account()
-            let erasures = try replaying(option: "--at") { () throws(ReplayError) in
-                try LaterErasures(account, in: folder.path)
-            }
-            let message: Message = "the archive has a gap after this moment, which may hide erasures"
-            try account.passGaps(message, and: found.missingEndLines, force: force)
-            account.warnOfOtherHistories()
+            let erasures = try self.erasures(
+                after: try found.account(), missing: found.missingEndLines, option: "--at", in: folder)
             let (replay, catalogue): (ArchiveReplay, Catalogue) = try replaying(option: "--at") {
                 () throws(ReplayError) in
                 let replay: ArchiveReplay = try found.replay(in: folder)
@@ -102,10 +141,6 @@ extension NodeCommand {
             }
             let erased: Int = try found.erase(erasures, in: replay, dataset: described.code, force: force)
             erasures.tell(erased: erased, at: catalogue.level)
-            // No archive shows whether its node has stalled.
-            StandardStreams.warn(
-                "the archive knows no erasure after \(account.end.phrase): such records come back, and must be erased again"
-            )
             let records: BackupRecords = try replaying { () throws(ReplayError) in
                 try BackupRecords(replay, dataset: described)
             }
@@ -136,7 +171,7 @@ extension NodeCommand {
                 knowsPerson = true
             }
             var writer = RecordWriter(
-                format == .csv ? .csv(CSVDialect(hasByteOrderMark: bom)) : .jsonl,
+                format == .csv ? .csv(try text.dialect(bom: bom)) : .jsonl,
                 RecordColumns(keyName: dataset.keyName, fields: columns))
             var output = try ExportFile.open(target, nil, resuming: false, isPrivate: true)
             var failure: (any Error)?
@@ -163,7 +198,6 @@ extension NodeCommand {
             if let error = failure as? RecordWriterError { throw error.commandError }
             if let failure { throw failure }
             try output.finish()
-            CSVOutput.warn(ofFormulas: writer.formulas)
             let count = HumanText.grouped(output.records)
             StandardStreams.note(target.map { "\(count) records in \($0)" } ?? "\(count) records")
             if output.records + omitted == 0 {
@@ -173,7 +207,9 @@ extension NodeCommand {
                 StandardStreams.note(
                     "records that --fields leaves out, since they were deleted later: \(HumanText.grouped(omitted))")
             }
-            if chosen != nil, !knowsPerson { Self.warn(ofChanged: later == nil ? nil : changed) }
+            if chosen?.contains(where: { $0.sensitivity >= .personal }) == true, !knowsPerson {
+                Self.doubt(changed: later == nil ? nil : changed)
+            }
             if let definition { try writeDefinition(of: records, to: definition) }
             let file = output.isStream ? "FILE" : target ?? "FILE", context = Self.context(of: records)
             let command: Message =
@@ -196,23 +232,20 @@ extension NodeCommand {
         /// For records that `--fill` can match by key alone.
         ///
         /// - Parameter keys: of those that were written later; nil if that is not known.
-        private static func warn(ofChanged keys: [[UInt8]]?) {
+        private static func doubt(changed keys: [[UInt8]]?) {
             guard let keys else {
-                StandardStreams.warn("a key that was written since may be another person's now; use the archive")
+                StandardStreams.doubt("a key that was written since may be another person's now; use the archive")
                 return
             }
             guard !keys.isEmpty else { return }
             let count = HumanText.grouped(keys.count)
-            StandardStreams.warn("records that were written later, and may be about somebody else now: \(count)")
+            StandardStreams.doubt("records that were written later, and may be about somebody else now: \(count)")
             let first = keys.prefix(10).map { String(decoding: $0, as: UTF8.self) }.joined(separator: ", ")
             StandardStreams.note("if so, remove their lines from the file; the first keys to check: \(first)")
         }
 
         private func writeDefinition(of records: BackupRecords, to path: String) throws {
-            let document: Document
-            do throws(RestoreError) { document = try records.definition() } catch {
-                throw NodeCommand.failure(error, sealed, check: false)
-            }
+            let document = try told { () throws(RestoreError) in try records.definition() }
             do throws(FileError) {
                 try FileAccess.create(path, Array(YAMLWriter.text(document).utf8), mode: 0o640)
             } catch { throw CommandError.file(error) }
@@ -252,6 +285,20 @@ extension NodeCommand {
         /// A text has nothing before its first record that could fail.
         private static func written(_ body: () throws(RecordWriterError) -> Void) throws(RestoreError) {
             do throws(RecordWriterError) { try body() } catch { throw .content("\(error)") }
+        }
+    }
+}
+
+extension NodeCommand.SealedFile {
+    /// Decrypts the backup into a state from which later erasures can be removed.
+    func copy(key: BackupKey, in folder: ArchiveScratch) throws(CommandError) -> ScratchState {
+        do throws(ReplayError) { return try ScratchState(backup: file, key: key, in: folder.path) } catch {
+            guard case .damaged(let fault, _) = error else { throw CommandError(error) }
+            switch fault.cause {
+            case .backup(let cause): throw NodeCommand.failure(.backup(cause), self, check: false)
+            case .content(let reason): throw NodeCommand.failure(.content(reason), self, check: false)
+            default: throw CommandError(error)
+            }
         }
     }
 }

@@ -35,7 +35,7 @@ extension HelpExamples {
         "node verify": "kho node verify today.kho --backup-key kho-data/backup.key",
         "node extract": #"""
         kho node extract today.kho --backup-key kho-data/backup.key \
-            --dataset shops --to shops.jsonl
+            --archive kho-data/archive --dataset shops --to shops.jsonl
         """#,
         "node restore": #"""
         # The node must be stopped, and its data directory empty or missing.
