@@ -215,7 +215,7 @@ extension ProcessTests {
             let rows = (1...5).map { "R-\($0),Bí mật,\($0 > 1 ? "99999" : "00101")" }
             let answer = try send(try write("ma_so,ten,xa\n" + rows.joined(separator: "\n"), http), by: http)
             let json = try answer.json
-            #expect(answer.status == 200 && json["written"] == 1 && json["rejected"] == 4, "\(answer.text)")
+            #expect(answer.status == 422 && json["written"] == 1 && json["rejected"] == 4, "\(answer.text)")
             let reject = json["rejects"]?.array?.first
             #expect(reject?["column"] == "xa" && reject?["records"] == 4 && reject?["firstLine"] == 3)
             let log = try Files.text("\(http.bus.files).out")

@@ -9,6 +9,8 @@ package struct ImportArguments: Equatable, Sendable {
     package private(set) var isDryRun = false
     /// Fields that the file does not name are cleared.
     package private(set) var isWhole = false
+    /// `ImportOptions.overwrites`; it also passes `OpenedFile.requireCurrent`.
+    package private(set) var overwrites: Bool = false
     private var given: Set<String> = []
     private var keyTexts: [String] = []
 
@@ -21,7 +23,7 @@ package struct ImportArguments: Equatable, Sendable {
 
     package static let names = [
         "dry-run", "whole", "encoding", "decimal", "dates", "columns", "ignore", "key-from", "sheet", "header",
-        "separator", "lists", "digits", "zone", "null", "format", "exact", "normalise",
+        "separator", "lists", "digits", "zone", "null", "format", "exact", "normalise", "overwrite",
     ]
     /// The options that may be repeated, for several columns or words.
     private static let repeatable = ["decimal", "dates", "ignore", "key-from", "lists", "digits", "null"]
@@ -41,6 +43,7 @@ package struct ImportArguments: Equatable, Sendable {
         switch name {
         case "dry-run": isDryRun = try option.truth()
         case "whole": isWhole = try option.truth()
+        case "overwrite": overwrites = try option.truth()
         case "exact": hints.isExact = try option.truth()
         case "normalise": hints.normalises = try option.truth()
         case "format": hints.format = try option.value("is csv, json or xlsx", FileFormat.init(word:))

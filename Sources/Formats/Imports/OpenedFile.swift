@@ -26,6 +26,8 @@ package struct OpenedFile {
 
     /// The code of the dataset from which the file was exported, if it says so.
     package var source: String? { records.versionColumn?.dataset ?? origin?.dataset }
+    /// That dataset, if it is another one.
+    package private(set) var otherSource: DatasetDescription?
     /// When its export began, in milliseconds since 1970, if it says so.
     package var exportTime: Int64? { origin?.time }
 
@@ -37,11 +39,13 @@ package struct OpenedFile {
     ///   - dataset: as the caller sees it.
     ///   - isWhole: fields that the file does not name are to be cleared.
     ///   - needsKeys: with the hint `isExact`, the whole file is read once for its keys.
+    ///   - describe: finds the dataset of a code as the caller sees it.
     ///   - codeDigits: asks the cluster how long codes are. Not called with the hint `isExact`.
-    /// - Throws: if the file cannot be read, or can be read in two ways.
+    /// - Throws: if the file cannot be read, can be read in two ways, or is the workbook of a dataset that may be
+    ///   more restricted.
     package init(
         _ file: InputFile, _ hints: ReadingHints, for dataset: DatasetDescription, isWhole: Bool,
-        needsKeys: Bool = false, codeDigits: () async -> CodeDigits
+        needsKeys: Bool = false, describe: (String) async -> DatasetDescription?, codeDigits: () async -> CodeDigits
     ) async throws(FileRefusal) {
         guard !hints.isExact else {
             let format = if let given = hints.format { given } else { try Self.exactFormat(of: file) }
@@ -66,6 +70,16 @@ package struct OpenedFile {
         }
         let surveyed = try SurveyedFile(file, names: ColumnNames(dataset), hints, codeDigits: await codeDigits())
         try self.init(surveyed, for: dataset, isWhole: isWhole)
+        guard let source, source != dataset.code else { return }
+        otherSource = await describe(source)
+        // A dataset that the caller cannot see may be anything.
+        guard otherSource?.isMoreRestricted(than: dataset) == false else {
+            var refusal = FileRefusal(
+                "the workbook was exported from dataset \(source), whose records may be more restricted",
+                remedy: "choose this dataset's workbook, or copy the columns that belong here into a new file")
+            refusal.restrictedSource = otherSource?.name ?? source
+            throw refusal
+        }
     }
 
     /// Opens a text in the form of an export, which may come from a pipe.
@@ -98,6 +112,27 @@ package struct OpenedFile {
     /// Its column of versions, unless that is another dataset's.
     package func versions(of dataset: DatasetDescription) -> VersionColumn? {
         records.versionColumn.flatMap { $0.dataset == dataset.code ? $0 : nil }
+    }
+
+    /// Throws if the file is a workbook of this dataset without versions, and records have changed since its export.
+    /// Its rows would undo those changes, so only a writer that has seen or accepted them may skip this check.
+    package func requireCurrent(in dataset: DatasetDescription) throws(FileRefusal) {
+        guard source == dataset.code, records.versionColumn == nil, let exportTime,
+            dataset.summary?.figures?.changedAt ?? 0 >= exportTime
+        else { return }
+        throw FileRefusal(
+            "records were changed or deleted after this workbook was exported, and it may undo that",
+            remedy: "export it again, or give \(option: "overwrite") to write it anyway")
+    }
+
+    /// Finds the records that have none of these keys, and are older than the file's download.
+    package func surplus(
+        beside keys: KeyHashes, in dataset: DatasetDescription, by client: KhoClient, timeout: Duration,
+        context: RequestContext = RequestContext()
+    ) async throws(KhoError) -> MirrorPlan {
+        try await MirrorPlan(
+            of: dataset, keeping: keys, by: client, timeout: timeout, context: context,
+            after: (versions(of: dataset)?.index, source == dataset.code ? exportTime : nil))
     }
 
     /// Adds what the file decides to the options. Throws if its rows are to be compared with their records, and the

@@ -46,6 +46,7 @@ extension OpenAPIDocument {
             "separator", "A semicolon gives decimal commas, and an apostrophe before formulas",
             ["type": "string", "enum": [",", ";"]]
         ),
+        ("exact", "No apostrophe before any text; not with bom or a semicolon", ["type": "boolean"]),
     ]
 
     private static let files = [
@@ -72,7 +73,10 @@ extension OpenAPIDocument {
         let number: Document = ["type": "integer", "format": "int64"]
         let group: Document = [
             "type": "object", "required": ["count"],
-            "properties": ["value": ["description": "The field's value, as in a record, or null"], "count": number],
+            "properties": [
+                "value": ["description": "The field's value, as in a record, or null"], "count": number,
+                "withheld": ["type": "boolean", "description": "In place of value: these records withhold the field"],
+            ],
         ]
         let groups: Document = [
             "type": "array", "items": group, "description": "Only with `by`; ascending by value, null first.",

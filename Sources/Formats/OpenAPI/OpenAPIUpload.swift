@@ -6,8 +6,19 @@ extension OpenAPIDocument {
     static let upload = operation(
         "importFile",
         "Write the records of a file: a workbook (.xlsx), CSV or JSON as people and programs save them. Fields that it does not name keep their values",
-        [], answer("What was done", "application/json", reference("Import")),
+        [],
+        .object((answer("No record was rejected", "application/json", reference("Import")).members ?? []) + [rejected]),
         body: ["multipart/form-data": ["schema": reference("File")]])
+
+    private static let rejected: Document.Member = .init(
+        "422",
+        [
+            "description": "Some records were rejected and the others written; or, as a problem, the file was refused",
+            "content": [
+                "application/json": ["schema": reference("Import")],
+                "application/problem+json": ["schema": reference("Problem")],
+            ],
+        ])
 
     static let uploadSchemas: [Document.Member] = [
         .init(
@@ -79,6 +90,7 @@ extension OpenAPIDocument {
         option("format", choice(FileFormat.allCases.map(\.rawValue)), "Instead of what the file's first bytes say"),
         option("exact", ["type": "boolean"], "Read the file as an export writes it, and assume nothing"),
         option("normalise", ["type": "boolean"], "With exact: put texts into Unicode normalisation form C"),
+        option("overwrite", ["type": "boolean"], "Write a workbook although records have changed since its download"),
     ]
 
     private static let text: Document = ["type": "string"]

@@ -163,7 +163,7 @@ package struct Follower {
         // The file decides, since its position is not sent where the fields have other numbers now.
         let skipped: Bool = answer.begins && options.fromNow && file.subject != nil
         if skipped {
-            StandardStreams.warn(
+            StandardStreams.doubt(
                 "any changes of dataset \(view.dataset.code) since the position in \(file.path) were skipped")
             let cause: Message = "your rights or the fields have changed, the position is too old, or data was restored"
             let remedy: Message = "to see the records as they are now: kho scan \(shell: view.dataset.code)"

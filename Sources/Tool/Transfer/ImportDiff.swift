@@ -39,10 +39,7 @@ package final class ImportDiff {
             plan.add(surplus.change(in: dataset.id))
             take([surplus.change(in: dataset.id)])
         }
-        if let csv {
-            CSVOutput.warn(ofFormulas: csv.formulas, remedy: "import the file into the spreadsheet as text")
-            return nil
-        }
+        guard csv == nil else { return nil }
         let counts: [(name: String, records: Int)] = [
             ("new", plan.count(.new)), ("changed", plan.count(.changed)), ("unchanged", plan.unchanged),
             ("removed", plan.count(.removed)), ("rejected", summary.progress.rejected), ("conflicts", conflicts),

@@ -36,8 +36,7 @@ package struct Mirroring {
                 remedy: "kho delete \(dataset.code) --all, if that is meant")
         }
         do throws(KhoError) {
-            let index = input.versions(of: dataset)?.index
-            plan = try await MirrorPlan(of: dataset, keeping: keys, by: client, timeout: timeout, after: (index, nil))
+            plan = try await input.surplus(beside: keys, in: dataset, by: client, timeout: timeout)
         } catch { throw CommandError(error) }
         if !plan.newer.isEmpty {
             let count = HumanText.grouped(plan.newer.count)

@@ -21,6 +21,8 @@ extension OpenedFile {
             return try await OpenedFile(
                 try file(path), state.options, for: dataset, isWhole: state.isWhole, needsKeys: needsKeys
             ) {
+                try? await client.describe(code: $0)
+            } codeDigits: {
                 state.progress.line > 0 ? CodeDigits() : await CodeDigits(of: dataset, by: client)
             }
         } catch {
@@ -52,12 +54,6 @@ extension OpenedFile {
         } else if let column = records.versionColumn, column.fields == nil {
             StandardStreams.warn(
                 "this workbook is of an older release, so a conflict may include cells that you have not edited")
-        } else if records.versionColumn == nil, let exportTime, dataset.summary?.figures?.changedAt ?? 0 >= exportTime {
-            StandardStreams.warn(
-                """
-                records were changed or deleted after this workbook was exported, and it may undo that: --diff shows \
-                what it changes
-                """)
         }
     }
 

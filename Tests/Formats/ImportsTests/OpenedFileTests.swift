@@ -23,9 +23,49 @@ import Testing
         var hints = ReadingHints()
         (hints.isExact, hints.format) = (isExact, format)
         return try await OpenedFile(InputFile(Array(text.utf8), name: name), hints, for: dataset, isWhole: isWhole) {
+            _ in
+            nil
+        } codeDigits: {
             #expect(!isExact)
             return CodeDigits()
         }
+    }
+
+    /// Opens an empty workbook of dataset `from`, exported at the time 1,000, for `dataset`.
+    private func open(workbookOf from: String, for dataset: DatasetDescription, seeing other: DatasetDescription?)
+        async throws -> OpenedFile
+    {
+        let fields = dataset.schema.fields
+        let source = WorkbookSource(name: from, code: from, owner: "a", summary: nil, time: 1_000, fields: fields)
+        var writer = RecordWriter(.workbook(source), RecordColumns(keyName: "code", fields: fields))
+        var bytes: [UInt8] = []
+        try writer.begin(into: &bytes)
+        while try writer.end(into: &bytes) {}
+        return try await OpenedFile(InputFile(bytes, name: "f"), ReadingHints(), for: dataset, isWhole: false) {
+            _ in
+            other
+        } codeDigits: {
+            CodeDigits()
+        }
+    }
+
+    @Test func aWorkbookOfAMoreRestrictedOrUnseenDatasetIsRefused() async throws {
+        func dataset(_ code: String, _ sensitivity: Sensitivity) -> DatasetDescription {
+            var field = FieldDefinition(id: FieldID(1), name: "name", kind: .string)
+            field.sensitivity = sensitivity
+            return DatasetDescription(
+                id: DatasetID(1), code: code, name: code, owner: "a", keyName: "code", sharing: .sharedOnRequest,
+                actions: [.get, .write], schema: Schema(version: 1, fields: [field]), writeOnly: [])
+        }
+        let (firms, persons) = (dataset("firms", .public), dataset("persons", .personal))
+        for seen in [persons, nil] {
+            let refusal = await #expect(throws: FileRefusal.self) {
+                _ = try await open(workbookOf: "persons", for: firms, seeing: seen)
+            }
+            #expect(refusal?.restrictedSource == "persons")
+        }
+        #expect(try await open(workbookOf: "firms", for: persons, seeing: firms).otherSource?.code == "firms")
+        #expect(try await open(workbookOf: "persons", for: persons, seeing: nil).otherSource == nil)
     }
 
     private func firstKey(_ file: OpenedFile) throws -> String? {

@@ -1,5 +1,6 @@
 import Core
 import Records
+import TestSeed
 import Testing
 
 @testable import Inference
@@ -47,14 +48,44 @@ import Testing
         }
     }
 
-    @Test func plainCSVKeepsItsBytesAndCountsFormulas() throws {
-        var writer = RecordWriter(.csv(), Self.records.columns)
-        var out: [UInt8] = []
-        let (key, values) = Self.records.records[0]
-        let record = RecordTextTests.record(key, zip(Self.records.fields, values).map { ($0.id, $1, $0.kind) })
-        try writer.write(record: record.span.bytes, key: key.span.bytes, into: &out)
-        let formulas = writer.formulas
-        #expect(out == Array("-1,=1+2,@a|b,-7\r\n".utf8) && formulas == 3)
+    @Test func csvForProgramsEscapesOnlyWhatCouldRun() throws {
+        let texts = ["=1", " =1", "+84912", "-", "@a", "-a(1)", "@a|b", "'=1", "'-1", "'007"]
+        func written(_ dialect: CSVDialect) throws -> String {
+            let records = RandomRecords([Self.records.fields[0]], texts.map { (Array("k".utf8), [.string($0)]) })
+            let file = String(decoding: try records.written(.csv(dialect)), as: UTF8.self)
+            #expect(
+                file == CSVLines(dialect).header(["ma", "a"])
+                    + texts.map { CSVLines(dialect).line(["k", $0]) }.joined())
+            return file.replacing("\r\nk,", with: ";")
+        }
+        #expect(try written(CSVDialect()) == "ma,a;'=1;' =1;+84912;-;@a;'-a(1);'@a|b;''=1;'-1;'007\r\n")
+        #expect(try written(CSVDialect(isExact: true)) == "ma,\"a\";=1;\" =1\";+84912;-;@a;-a(1);@a|b;'=1;'-1;'007\r\n")
+    }
+
+    @Test(arguments: [CSVDialect(), CSVDialect(isExact: true), CSVDialect(hasByteOrderMark: true)])
+    func randomTextsLikeFormulasComeBack(_ dialect: CSVDialect) throws {
+        var random = SeededRandom(seed: TestSeed.value)
+        func text() -> String {
+            let start = (0..<Int.random(in: 0...3, using: &random)).map { _ in "'='=+'-@".randomElement(using: &random)
+            }
+            let rest = (0..<Int.random(in: 0...3, using: &random)).map { _ in "a1(|,'=".randomElement(using: &random) }
+            return String((start + rest).compactMap { $0 }) + "z"
+        }
+        for _ in 0..<100 {
+            let rows = (0..<Int.random(in: 1...4, using: &random)).map { number -> (key: [UInt8], values: [Value]) in
+                (Array((text() + "\(number)").utf8), [.string(text()), .list([text(), text()]), .int64(-7)])
+            }
+            let records = RandomRecords(Self.records.fields, rows)
+            let file = try records.written(.csv(dialect))
+            _ = try records.read(file, note: "seed \(TestSeed.value)")
+            let blocks = TextBlocks(InputFile(file, name: "f"))
+            let exact = try FileRecords.exact(blocks, .csv, names: records.names, requiresAll: true)
+            for (key, values) in rows {
+                guard case let .record(record)? = try exact.next()?.outcome else { throw Failed() }
+                #expect(record.key == key, "seed \(TestSeed.value)")
+                #expect(record.values.map(\.1) == values, "seed \(TestSeed.value)")
+            }
+        }
     }
 
     @Test func theNameOfAKeyIsNoFormula() throws {

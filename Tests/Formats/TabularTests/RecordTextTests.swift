@@ -85,11 +85,12 @@ import Testing
             .joined(separator: dialect.separator.rawValue) + "\r\n"
     }
 
-    /// For a spreadsheet with an apostrophe before a formula.
+    /// With an apostrophe before a formula; for programs only if that could run.
     static func cell(_ text: String?, isText: Bool, _ dialect: CSVDialect) -> String {
         let first: UInt8 = (text ?? "").utf8.first(where: { $0 > 0x20 }) ?? 0
         let isFormula = "=+-@".utf8.contains(first)
-        let written = isText && dialect.isForSpreadsheet && isFormula ? text.map { "'" + $0 } : text
+        let couldRun = first == UInt8(ascii: "=") || (text ?? "").utf8.contains { "(|".utf8.contains($0) }
+        let written = isText && isFormula && (dialect.isForSpreadsheet || couldRun) ? text.map { "'" + $0 } : text
         return String(
             decoding: CSVWriter.record([written], separator: dialect.separator).utf8.dropLast(2), as: UTF8.self)
     }

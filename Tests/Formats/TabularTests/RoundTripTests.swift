@@ -11,11 +11,12 @@ import Testing
 /// the least that says how they are written.
 @Suite struct RoundTripTests {
     enum Form: String, CaseIterable {
-        case csv, marked, semicolons, jsonl, workbook
+        case csv, exact, marked, semicolons, jsonl, workbook
 
         func format(_ fields: [FieldDefinition]) -> RecordFormat {
             switch self {
             case .csv: .csv()
+            case .exact: .csv(CSVDialect(isExact: true))
             case .marked: .csv(CSVDialect(hasByteOrderMark: true))
             case .semicolons: .csv(CSVDialect(separator: .semicolon, hasByteOrderMark: true))
             case .jsonl: .jsonl

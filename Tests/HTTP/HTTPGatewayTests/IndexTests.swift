@@ -166,7 +166,7 @@ import Testing
         let upload = try await shops.served.send(
             shops.path + "/files", as: shops.owner, method: "POST", type: "multipart/form-data; boundary=b", body: form
         ).answer()
-        #expect(upload.status == 200 && upload["written"] == 1 && upload["rejected"] == 1, "\(upload.text)")
+        #expect(upload.status == 422 && upload["written"] == 1 && upload["rejected"] == 1, "\(upload.text)")
         #expect(upload["rejects"]?.array?.first?["column"] == "licence")
     }
 

@@ -81,10 +81,10 @@ import Testing
     }
 
     @Test(arguments: [false, true])
-    func aPurposeIsNoFormulaInCSVForASpreadsheet(_ isForSpreadsheet: Bool) {
+    func aPurposeIsNoFormulaInCSV(_ isForSpreadsheet: Bool) {
         var pages = DisclosurePages(format: .csv, showsKeys: false, isForSpreadsheet: isForSpreadsheet)
         let text = pages.take([["purpose": "=1+1"]])
-        #expect(text.contains(isForSpreadsheet ? ",'=1+1," : ",=1+1,") && pages.formulas == (isForSpreadsheet ? 0 : 1))
+        #expect(text.contains(",'=1+1,"))
         #expect(text.utf8.starts(with: [0xEF, 0xBB, 0xBF]) == isForSpreadsheet)
     }
 

@@ -50,7 +50,8 @@ struct CellReader {
         case .text, .quoted, .string: break
         }
         if reading.isExact {
-            return try exact(kind, reading.dropsApostrophes ? Apostrophe.removed(from: text) ?? text : text, field)
+            guard let rest = Apostrophe.removed(from: text) else { return try exact(kind, text, field) }
+            return try exact(kind, reading.dropsApostrophe(of: text) ? rest : text, field)
         }
         if !column.nulls.isEmpty, column.nulls.contains(where: { $0.elementsEqual(text.trimmed) }) { return .null }
         if kind == .quoted, !reading.hasIdleQuotes {
@@ -111,7 +112,7 @@ struct CellReader {
         _ text: UnsafeRawBufferPointer, _ kind: ValueKind, _ column: Reading.Column
     ) -> UnsafeRawBufferPointer? {
         guard let rest = Apostrophe.removed(from: text) else { return nil }
-        return reading.dropsApostrophes || column.digits > 0 || kind != .string && kind != .list ? rest : nil
+        return reading.dropsApostrophe(of: text) || column.digits > 0 || kind != .string && kind != .list ? rest : nil
     }
 
     private func elements(_ text: UnsafeRawBufferPointer, _ column: Reading.Column) throws(Failure) -> [String] {

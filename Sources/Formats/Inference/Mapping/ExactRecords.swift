@@ -22,6 +22,7 @@ extension FileRecords {
         guard try rows.next(&header) else { throw FileRefusal("the file is empty; expected a header line") }
         var reading = Reading.exact(try columns(header, names, requiresAll), normalises: normalises)
         reading.dropsApostrophes = rows.hasByteOrderMark
+        reading.dropsEscapes = !header.marksExactText
         reading.hasIdleQuotes = header.cells.allSatisfy { $0.kind == .quoted }
         return FileRecords(rows, RecordMapping(reading, names: names, requiresAll: requiresAll))
     }

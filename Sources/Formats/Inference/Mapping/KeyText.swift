@@ -63,7 +63,7 @@ package struct KeyText: Sendable {
         case .bool, .list, .other: throw Failure(rule: .schema(.wrongKind), message: "expected text")
         }
         var text = reading.isExact ? cell : cell.trimmed
-        if let rest = Apostrophe.removed(from: text), reading.dropsApostrophes || digits > 0 {
+        if let rest = Apostrophe.removed(from: text), reading.dropsApostrophe(of: text) || digits > 0 {
             text = rest
         } else if !reading.isExact, kind != .string, let inner = Words.formulaText(text) {
             text = inner

@@ -7,7 +7,7 @@ package enum RejectsFile {
 
     package static func lines(_ rejects: [Reject]) -> [UInt8] {
         // A column's name comes from the imported file, and people open the list in a spreadsheet.
-        var lines = CSVLines(CSVDialect(hasByteOrderMark: true))
+        let lines = CSVLines(CSVDialect(hasByteOrderMark: true))
         return rejects.flatMap {
             lines.line([String($0.line), $0.column?.showingHidden, $0.rule.description, $0.message]).utf8
         }

@@ -32,6 +32,8 @@ struct ColumnSurvey {
     private(set) var hasLines = false
     /// Some cell begins with an `Apostrophe`.
     private(set) var hasApostrophes = false
+    /// Some of these cells could not run, so an export for programs has not escaped them.
+    private(set) var hasPlainApostrophes: Bool = false
     /// The first line with a value, and whether the values only count the rows.
     private(set) var firstLine = 0
     private(set) var countsRows = true
@@ -66,7 +68,10 @@ struct ColumnSurvey {
         if let inner = Words.formulaText(text) { text = inner }
         if text.count < cell.count, shortenedLine == 0, isExportedText(kind, cell) { shortenedLine = line }
         guard !text.isEmpty else { return }
-        if let rest = Apostrophe.removed(from: text) { (text, hasApostrophes) = (rest, true) }
+        if let rest = Apostrophe.removed(from: text) {
+            if !Apostrophe.couldRun(text) { hasPlainApostrophes = true }
+            (text, hasApostrophes) = (rest, true)
+        }
         if firstLine == 0 { firstLine = line }
         if isInKey, wrappedKeyLine == 0, KeyText.hasBreak(text) { wrappedKeyLine = line }
         // Rejected, and no evidence of how values are written.

@@ -25,6 +25,8 @@ package struct FileLayout {
     var doubtfulLine = 0
     /// The header has two rows, of which the upper one names only some columns.
     var hasSplitHeader = false
+    /// `FileRow.marksExactText` of the header.
+    var hasExactText: Bool = false
     /// Notes for the user on the parts of the file that are not read.
     var notes: [OptionText] = []
     /// Why the rows may not be all of the file's records, and what settles it.
@@ -48,6 +50,7 @@ package struct FileLayout {
         firstLine = header.rows < rows.count ? rows[header.rows].line : (rows.last?.line ?? 0) + 1
         headerLine = header.lowerLine ?? header.line
         columns = header.columns
+        hasExactText = header.rows == 1 && rows.first?.marksExactText == true
         (numberingKey, doubtfulLine, hasSplitHeader) = (header.numberingKey, header.doubtfulLine, header.isSplit)
     }
 
@@ -300,7 +303,7 @@ struct LayoutSearch {
 }
 
 extension FileLayout {
-    /// Whether it may be the CSV that an export writes for programs, whose texts are written as they are.
+    /// Whether it may be the CSV that an export writes for programs, which escapes only texts that could run.
     func mayBePlainExport(_ names: ColumnNames) -> Bool {
         guard case let .csv(form, separator) = rows else { return false }
         return separator == UInt8(ascii: ",") && form.start == 0 && hasExactNames(names)
@@ -312,4 +315,7 @@ extension FileLayout {
 
     /// Whether an `Apostrophe` is no part of its text. In JSON and in a workbook it is.
     func dropsApostrophes(_ names: ColumnNames) -> Bool { separator != nil && !mayBePlainExport(names) }
+
+    /// `Reading.dropsEscapes`.
+    var dropsEscapes: Bool { separator != nil && !hasExactText }
 }

@@ -55,6 +55,8 @@ package struct Reading: Equatable, Sendable {
     var quotesNumbers = false
     /// An `Apostrophe` before a text is no part of it.
     var dropsApostrophes = false
+    /// Nor is one before a text that could run, which an export for programs escapes.
+    var dropsEscapes: Bool = false
     /// Rows with fewer cells than the header cannot be told from those in which a separator appears in a text.
     var refusesShortRows = false
     /// The line of the row that sums up the others; 0 for none.

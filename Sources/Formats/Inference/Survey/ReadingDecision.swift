@@ -25,6 +25,7 @@ struct ReadingDecision {
         reading.refusesShortRows = survey.longLine > 0 || survey.isCut
         reading.totalLine = survey.totalLine
         reading.dropsApostrophes = survey.layout.dropsApostrophes(survey.names)
+        reading.dropsEscapes = survey.layout.dropsEscapes
         reading.zone = options.zone ?? ReadingDefaults.zone
         reading.nulls = options.nulls.map { Array($0.utf8) }
         try checkTexts()
@@ -153,6 +154,7 @@ struct ReadingDecision {
         for (column, found) in zip(columns, survey.columns) where found.hasApostrophes && column.digits == 0 {
             guard column.target == .key || [.string, .list].contains(column.target.field?.kind) else { continue }
             if areDropped { return assumptions.append("without the apostrophe before digits and formulas") }
+            guard found.hasPlainApostrophes || !survey.layout.dropsEscapes else { continue }
             let fewest = survey.texts(found).fewestDigits
             let value = "\(survey.name(of: column.target))=\(fewest == .max ? 1 : min(fewest, 18))"
             assumptions.append("the apostrophe as part of the text (\(option: "digits", value) removes it)")

@@ -167,6 +167,7 @@ struct Survey {
             var reading = Reading(columns: [])
             reading.isJSON = layout.isJSON
             reading.dropsApostrophes = layout.dropsApostrophes(names)
+            reading.dropsEscapes = layout.dropsEscapes
             keyText = KeyText(reading: reading, digits: options.digits.value(column.name, names.keyName) ?? 0)
         }
         let isInKey: Bool = keyParts?.contains(column.target) ?? (column.target == .key)

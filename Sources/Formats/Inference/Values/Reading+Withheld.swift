@@ -1,6 +1,11 @@
 import Tabular
 
 extension Reading {
+    /// Whether the `Apostrophe` with which this text begins is no part of it.
+    func dropsApostrophe(of text: UnsafeRawBufferPointer) -> Bool {
+        dropsApostrophes || dropsEscapes && Apostrophe.couldRun(text)
+    }
+
     /// The cell's text, without the apostrophe that keeps it from being a `WithheldWord`. Nil for a withheld value:
     /// taken for a text, it would replace what the file's writer was not shown.
     func unlessWithheld(_ kind: FileCell.Kind, _ text: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer? {

@@ -12,6 +12,8 @@ package struct FileRefusal: Error, Equatable, Sendable {
     package var cause: FileError?
     /// A column that names no field, if that is the cause.
     package var unknownField: String?
+    /// The dataset from which the workbook was exported, by name or else by code, if its restrictions are the cause.
+    package var restrictedSource: String?
 
     package init(_ message: String, column: String? = nil, line: Int = 0, remedy: OptionText? = nil) {
         self.column = column

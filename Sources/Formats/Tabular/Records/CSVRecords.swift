@@ -8,8 +8,6 @@ package struct CSVRecords: Sendable {
     package struct State: Sendable {
         /// Whether these records prove the decimal separator.
         var provesForm = false
-        /// Texts without an `Apostrophe` that a spreadsheet would take for formulas.
-        var formulas = 0
     }
 
     private let columns: RecordColumns
@@ -26,10 +24,8 @@ package struct CSVRecords: Sendable {
     }
 
     /// Appends the names of the columns.
-    package func writeHeader(state: inout State, into out: inout [UInt8]) {
-        var lines = CSVLines(dialect)
-        out += Array(lines.header([columns.keyName] + columns.fields.map(\.name)).utf8)
-        state.formulas += lines.formulas
+    package func writeHeader(into out: inout [UInt8]) {
+        out += Array(CSVLines(dialect).header([columns.keyName] + columns.fields.map(\.name)).utf8)
     }
 
     /// Appends a record's line. Throws if the bytes are no record of this key, and appends nothing then.
@@ -45,7 +41,7 @@ package struct CSVRecords: Sendable {
                 guard let start = buffer.baseAddress else { return }
                 var text = TextOutput(start)
                 var found = state
-                key.withUnsafeBytes { text.writeCell(key: $0, dialect, &found) }
+                key.withUnsafeBytes { text.writeCell(key: $0, dialect) }
                 try record.withUnsafeBytes { (bytes) throws(RecordError) in
                     var position = view.start
                     for field in columns.fields {
@@ -64,14 +60,12 @@ package struct CSVRecords: Sendable {
 
 extension TextOutput {
     /// Writes a key as text; hexadecimal digits after `0x` where it is not UTF-8.
-    fileprivate mutating func writeCell(
-        key: UnsafeRawBufferPointer, _ dialect: CSVDialect, _ state: inout CSVRecords.State
-    ) {
+    fileprivate mutating func writeCell(key: UnsafeRawBufferPointer, _ dialect: CSVDialect) {
         guard CellContent.isText(key) else {
             write("0x")
             return write(hexadecimal: key)
         }
-        writeCell(text: key, dialect, &state)
+        writeCell(text: key, dialect)
     }
 
     @inline(__always)
@@ -94,9 +88,9 @@ extension TextOutput {
         case let .timestamp(value):
             state.provesForm = true
             write(timestamp: value)
-        case let .string(text): writeCell(text: text, dialect, &state)
+        case let .string(text): writeCell(text: text, dialect)
         case let .bytes(bytes): bytes.isEmpty ? write(#""""#) : write(hexadecimal: bytes)
-        case let .list(elements): writeCell(list: elements, dialect, &state)
+        case let .list(elements): writeCell(list: elements, dialect)
         }
     }
 
@@ -127,12 +121,10 @@ extension TextOutput {
     }
 
     @inline(__always)
-    private mutating func writeCell(
-        text: UnsafeRawBufferPointer, _ dialect: CSVDialect, _ state: inout CSVRecords.State
-    ) {
+    private mutating func writeCell(text: UnsafeRawBufferPointer, _ dialect: CSVDialect) {
         let start = end
         let found = copy(text, dialect.separator.byte)
-        protect(from: start, dialect, &state)
+        protect(from: start, dialect)
         let cell = UnsafeRawBufferPointer(start: start, count: end - start)
         if found.hasSpecial || MisreadText.isWord(cell) || found.mayBeDamaged && LetterDamage.of(cell) != nil {
             quote(from: start)
@@ -140,9 +132,7 @@ extension TextOutput {
     }
 
     /// Writes the elements with `|` between them, or an array of JSON.
-    private mutating func writeCell(
-        list: UnsafeRawBufferPointer, _ dialect: CSVDialect, _ state: inout CSVRecords.State
-    ) {
+    private mutating func writeCell(list: UnsafeRawBufferPointer, _ dialect: CSVDialect) {
         let separator = dialect.separator.byte
         let start = end
         var found = FoundSigns()
@@ -158,23 +148,15 @@ extension TextOutput {
             rewind(to: start)
             write(ListText.json(list))
         }
-        protect(from: start, dialect, &state)
+        protect(from: start, dialect)
         if found.hasSpecial || !isPlain || end == start { quote(from: start) }
     }
 
-    /// Puts an `Apostrophe` before the text that is written from there on, if it needs one; or counts it.
+    /// Puts an `Apostrophe` before the text that is written from there on, if it needs one.
     @inline(__always)
-    private mutating func protect(
-        from start: UnsafeMutablePointer<UInt8>, _ dialect: CSVDialect, _ state: inout CSVRecords.State
-    ) {
+    private mutating func protect(from start: UnsafeMutablePointer<UInt8>, _ dialect: CSVDialect) {
         let text = UnsafeRawBufferPointer(start: start, count: end - start)
-        guard let first = text.first else { return }
-        let mayBeFormula: Bool = first <= UInt8(ascii: "@")
-        guard dialect.isForSpreadsheet else {
-            if mayBeFormula, Apostrophe.isFormula(text) { state.formulas += 1 }
-            return
-        }
-        guard mayBeFormula && Apostrophe.isNeeded(before: text) || WithheldWord.resembles(text) else { return }
+        guard dialect.escapes(text) else { return }
         UnsafeMutableRawPointer(start + 1).copyMemory(from: start, byteCount: text.count)
         start.pointee = Apostrophe.byte
         skip(1)

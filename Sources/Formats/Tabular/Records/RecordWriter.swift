@@ -21,9 +21,6 @@ package struct RecordWriter: ~Copyable {
     private let form: Form
     private var csv = CSVRecords.State()
 
-    /// Texts written so far, in CSV for programs, that a spreadsheet would take for formulas.
-    package var formulas: Int { csv.formulas }
-
     package init(_ format: RecordFormat, _ columns: RecordColumns) {
         form =
             switch format {
@@ -36,7 +33,7 @@ package struct RecordWriter: ~Copyable {
     /// Appends what appears before the first record.
     package mutating func begin(into out: inout [UInt8]) throws(RecordWriterError) {
         switch form {
-        case let .csv(records): records.writeHeader(state: &csv, into: &out)
+        case let .csv(records): records.writeHeader(into: &out)
         case .jsonl: break
         case let .workbook(records): try records.begin(into: &out)
         }

@@ -16,12 +16,29 @@ package struct CSVDialect: Equatable, Sendable {
     /// The file begins with U+FEFF, by which Excel knows UTF-8.
     package var hasByteOrderMark: Bool
 
-    /// Texts that a spreadsheet would compute get an `Apostrophe`.
-    package var isForSpreadsheet: Bool { hasByteOrderMark || separator == .semicolon }
+    /// Every text that a spreadsheet would compute gets an `Apostrophe`. Otherwise only one that could run does.
+    package var isForSpreadsheet: Bool { hasByteOrderMark || separator == .semicolon || isReport }
+    private let isReport: Bool
+    /// No text gets an `Apostrophe`. The header says so to an import: see `FileRow.marksExactText`.
+    package let isExact: Bool
 
-    package init(separator: Separator = .comma, hasByteOrderMark: Bool = false) {
+    /// - Parameter isExact: counts only unless the file is for a spreadsheet.
+    package init(
+        separator: Separator = .comma, hasByteOrderMark: Bool = false, isReport: Bool = false, isExact: Bool = false
+    ) {
         self.separator = separator
         self.hasByteOrderMark = hasByteOrderMark
+        self.isReport = isReport
+        self.isExact = isExact
+    }
+
+    /// Whether the text gets an `Apostrophe`.
+    @inline(__always)
+    func escapes(_ text: UnsafeRawBufferPointer) -> Bool {
+        // The first byte rules out nearly all texts.
+        let mayBeFormula = text.first ?? .max <= UInt8(ascii: "@")
+        guard isForSpreadsheet else { return mayBeFormula && !isExact && Apostrophe.couldRun(text) }
+        return mayBeFormula && Apostrophe.isNeeded(before: text) || WithheldWord.resembles(text)
     }
 }
 
@@ -32,8 +49,13 @@ package enum CSVWriter {
     package static let withheld = #"{"withheld":true}"#
 
     /// One record with its line end. Other modules write through `CSVLines`, which heeds formulas.
-    static func record(_ cells: [String?], separator: CSVDialect.Separator = .comma) -> String {
-        cells.map { $0.map { quoted($0, separator) } ?? "" }.joined(separator: separator.rawValue) + "\r\n"
+    ///
+    /// - Parameter quotesLast: the last cell is quoted even without need.
+    static func record(_ cells: [String?], separator: CSVDialect.Separator = .comma, quotesLast: Bool = false) -> String
+    {
+        cells.enumerated().map { index, cell in
+            cell.map { quoted($0, separator, isForced: quotesLast && index == cells.count - 1) } ?? ""
+        }.joined(separator: separator.rawValue) + "\r\n"
     }
 
     /// The cell of a document's value: texts and numbers as they are, lists and objects as JSON.
@@ -45,11 +67,11 @@ package enum CSVWriter {
         }
     }
 
-    private static func quoted(_ text: String, _ separator: CSVDialect.Separator) -> String {
+    private static func quoted(_ text: String, _ separator: CSVDialect.Separator, isForced: Bool) -> String {
         let special =
             text.utf8.contains { $0 == separator.byte || $0 == UInt8(ascii: "\"") || $0 == 0x0A || $0 == 0x0D }
             || Array(text.utf8).withUnsafeBytes { MisreadText.matches($0) }
-        guard special else { return text }
+        guard special || isForced else { return text }
         // By scalars: to Swift a quotation mark and the combining mark after it are one character, which is no
         // quotation mark.
         var out = String.UnicodeScalarView()

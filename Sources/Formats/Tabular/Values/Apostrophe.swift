@@ -17,6 +17,14 @@
         return isFormula(UnsafeRawBufferPointer(rebasing: rest)) || rest.count < text.count && isDigits(rest)
     }
 
+    /// Whether the text gets an apostrophe in CSV for programs: after any apostrophes it is a formula that could call
+    /// a function or a program. `+84912` and `-` are not.
+    @inlinable package static func couldRun(_ text: UnsafeRawBufferPointer) -> Bool {
+        let rest = text.drop { $0 == byte }
+        guard let first = rest.first(where: { $0 > 0x20 }), beginsFormula(first) else { return false }
+        return first == UInt8(ascii: "=") || rest.contains { $0 == UInt8(ascii: "(") || $0 == UInt8(ascii: "|") }
+    }
+
     /// The text after such an apostrophe; nil if it has none.
     @inlinable @inline(__always)
     package static func removed(from text: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer? {

@@ -39,7 +39,7 @@ struct PageQuery: Sendable, Equatable {
         order = given["order"] ?? ""
         group = given["by"] ?? ""
         after = given["after"] ?? ""
-        try setDialect(separator: given["separator"], bom: given["bom"])
+        try setDialect(separator: given["separator"], bom: given["bom"], exact: given["exact"])
         if let limit = given["limit"] {
             guard let number = Int(limit) else { throw Self.wrongLimit }
             self.limit = number
@@ -53,12 +53,14 @@ struct PageQuery: Sendable, Equatable {
         return list.utf8.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false).map { String($0) ?? "" }
     }
 
-    mutating func setDialect(separator: String?, bom: String?) throws(Problem) {
+    mutating func setDialect(separator: String?, bom: String?, exact: String?) throws(Problem) {
         guard let sign = CSVDialect.Separator(rawValue: separator ?? ",") else {
             throw .invalid("separator must be a comma or a semicolon")
         }
         guard let hasMark = Bool(bom ?? "false") else { throw .invalid("bom must be true or false") }
-        dialect = CSVDialect(separator: sign, hasByteOrderMark: hasMark)
+        guard let isExact = Bool(exact ?? "false") else { throw .invalid("exact must be true or false") }
+        dialect = CSVDialect(separator: sign, hasByteOrderMark: hasMark, isExact: isExact)
+        if isExact, dialect.isForSpreadsheet { throw .invalid("exact cannot be combined with bom or a semicolon") }
     }
 
     static let wrongLimit = Problem.invalid("limit must be a whole number from 1 to \(Limits.webPageRecords)")

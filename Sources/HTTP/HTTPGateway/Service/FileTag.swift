@@ -42,6 +42,7 @@ struct FileTag: Equatable, Sendable {
         }
         out.write16(query.dialect.separator.rawValue)
         out.write(query.dialect.hasByteOrderMark)
+        out.write(query.dialect.isExact)
         out.write(query.fields != nil)
         for name in query.fields ?? [] { out.write32(name) }
         let none: [UInt8] = []

@@ -10,8 +10,8 @@ extension WebService {
     func file(
         _ code: String, _ kind: Route.FileKind, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> WebResponse {
-        let known = ["where", "prefix", "fields", "order", "after"] + (kind == .csv ? ["bom", "separator"] : [])
-        let query = try PageQuery(request, known: known)
+        let dialect: [String] = kind == .csv ? ["bom", "separator", "exact"] : []
+        let query = try PageQuery(request, known: ["where", "prefix", "fields", "order", "after"] + dialect)
         let isEnglish: Bool = request.headers.first(name: "Accept-Language")?.lowercasedHasPrefix("en") == true
         return try await file(code, kind, query, try request.context(), isEnglish: isEnglish, request, caller)
     }

@@ -45,8 +45,8 @@ extension PageQuery {
         order = try body.text("order") ?? ""
         group = try body.text("by") ?? ""
         after = try body.text("after") ?? ""
-        let bom = body["bom"].map { value in if case let .bool(flag) = value { String(flag) } else { "" } }
-        try setDialect(separator: body.text("separator"), bom: bom)
+        func flag(_ name: String) -> String? { body[name].map { $0.bool.map { String($0) } ?? "" } }
+        try setDialect(separator: body.text("separator"), bom: flag("bom"), exact: flag("exact"))
         if let limit = body["limit"] {
             guard let number = limit.whole.flatMap({ Int(exactly: $0) }) else { throw Self.wrongLimit }
             self.limit = number

@@ -4,6 +4,8 @@ import Glibc
 import Imports
 import Inference
 import KhoClient
+import Localization
+import Reports
 import Tabular
 
 /// A file on its way from the disk into a dataset, as `kho import` brings it there.
@@ -47,7 +49,10 @@ package struct FileUpload: Sendable {
         // Hours may have passed since the caller was identified.
         do throws(KhoError) { try await caller.confirm() } catch { throw problem(.client(error), written: 0) }
         let input: OpenedFile
-        do throws(FileRefusal) { input = try await open(file) } catch { throw Problem(error, written: 0) }
+        do throws(FileRefusal) {
+            input = try await open(file)
+            if !arguments.overwrites { try input.requireCurrent(in: view.description) }
+        } catch { throw Problem(error, written: 0) }
         var options = options
         do throws(KhoError) { try input.prepare(&options, for: view.description) } catch {
             throw problem(.client(error), written: 0)
@@ -62,6 +67,8 @@ package struct FileUpload: Sendable {
     package func open(_ file: InputFile) async throws(FileRefusal) -> OpenedFile {
         do throws(FileRefusal) {
             return try await OpenedFile(file, arguments.hints, for: view.description, isWhole: arguments.isWhole) {
+                try? await caller.client.describe(code: $0)
+            } codeDigits: {
                 await CodeDigits(of: view.description, by: caller.client, context: context)
             }
         } catch {
@@ -74,12 +81,8 @@ package struct FileUpload: Sendable {
     /// Finds the records that have none of these keys, and are older than the file's download.
     package func surplus(beside keys: KeyHashes, of input: OpenedFile) async throws(Problem) -> MirrorPlan {
         do throws(KhoError) {
-            return try await MirrorPlan(
-                of: view.description, keeping: keys, by: caller.client, timeout: Self.timeout, context: context,
-                after: (
-                    input.versions(of: view.description)?.index,
-                    input.source == view.description.code ? input.exportTime : nil
-                ))
+            return try await input.surplus(
+                beside: keys, in: view.description, by: caller.client, timeout: Self.timeout, context: context)
         } catch { throw caller.problem(error) }
     }
 
@@ -88,6 +91,7 @@ package struct FileUpload: Sendable {
         var options = ImportOptions()
         options.isDryRun = arguments.isDryRun
         options.isWhole = arguments.isWhole
+        options.overwrites = arguments.overwrites
         options.context = context
         options.timeout = Self.timeout
         return options
@@ -146,8 +150,7 @@ package struct FileUpload: Sendable {
 
     // MARK: Answering
 
-    /// The import's summary. It is a success even if records were rejected: the others are written, which an error
-    /// would hide.
+    /// The import's summary. With rejected records it has the status 422, and still says what was written.
     private func answer(_ summary: ImportSummary, _ input: OpenedFile) -> WebResponse {
         let progress = summary.progress
         var members: [Document.Member] = [
@@ -163,7 +166,11 @@ package struct FileUpload: Sendable {
             members.append(.init(name, .array(fields.map { .string($0.name) })))
         }
         members.append(.init("rejects", .array(Self.rejects(summary.rejects))))
-        return WebResponse(type: "application/json", lines: .object(members))
+        var result = Completeness()
+        if progress.rejected > 0 { result.doubt("\(String(progress.rejected)) records were rejected") }
+        var response = WebResponse(type: "application/json", lines: .object(members))
+        if !result.isComplete { response.status = .unprocessableEntity }
+        return response
     }
 
     private static func rejects(_ rejects: RejectGroups) -> [Document] {

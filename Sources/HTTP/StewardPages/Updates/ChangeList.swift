@@ -201,18 +201,18 @@ struct ChangeList: Sendable {
     /// A line for each value.
     var file: WebResponse {
         var response = WebResponse(type: "text/csv; charset=utf-8; header=present") { body in
-            var csv = CSVLines(CSVDialect(hasByteOrderMark: true))
+            let csv = CSVLines(CSVDialect(hasByteOrderMark: true))
             let titles = [
                 words.say("Row"), pages.keyTitle, words.say("Kind of change"), words.say("Column"), words.say("Now"),
                 words.say("Afterwards"),
             ]
             try await body.write(Array(csv.header(titles).utf8))
             let stored = StoredChanges(try check.changes.input())
-            while let changes = try stored.nextBlock() { try await body.write(lines(of: changes, &csv)) }
+            while let changes = try stored.nextBlock() { try await body.write(lines(of: changes, csv)) }
             var surplus = (check.mirror?.surplus ?? [])[...]
             while !surplus.isEmpty {
                 let removals = surplus.prefix(ImportPlan.keysMax).map { $0.change(in: check.dataset.id) }
-                try await body.write(lines(of: removals, &csv))
+                try await body.write(lines(of: removals, csv))
                 surplus = surplus.dropFirst(removals.count)
             }
         }
@@ -221,7 +221,7 @@ struct ChangeList: Sendable {
         return response
     }
 
-    private func lines(of changes: [RecordChange], _ csv: inout CSVLines) -> [UInt8] {
+    private func lines(of changes: [RecordChange], _ csv: CSVLines) -> [UInt8] {
         var bytes: [UInt8] = []
         for change in changes {
             let start = [change.line > 0 ? String(change.line) : nil, change.key, label(of: change.kind)]

@@ -12,8 +12,6 @@ struct UpdateCheck: Sendable {
     enum Obstacle: Error {
         /// It may be a question to the clerk.
         case file(FileRefusal)
-        /// The workbook is of this dataset, which is more restricted.
-        case restricted(String)
         /// A sentence of the importer, which has read nothing.
         case comparison(String)
         case problem(Problem)
@@ -71,7 +69,7 @@ struct UpdateCheck: Sendable {
         case .file(let content):
             let input = try await Self.open(content, by: upload)
             if sent.removesOthers, let omission = input.records.omission { throw .file(omission) }
-            origin = try await Self.origin(of: input, for: dataset, as: caller)
+            origin = Self.origin(of: input, for: dataset)
             do throws(KhoError) { try input.prepare(&options, for: dataset, isMirror: sent.removesOthers) } catch {
                 if case .node(let refusal) = error { throw .comparison(refusal.detail) }
                 throw .problem(caller.problem(error))
@@ -110,15 +108,8 @@ struct UpdateCheck: Sendable {
         do throws(FileRefusal) { return try await upload.open(file) } catch { throw .file(error) }
     }
 
-    private static func origin(of input: OpenedFile, for dataset: DatasetDescription, as caller: Caller)
-        async throws(Obstacle) -> Origin?
-    {
-        if let code = input.source, code != dataset.code {
-            // One that she cannot see may be anything.
-            guard let other = try? await caller.client.describe(code: code) else { throw .restricted(code) }
-            guard !other.isMoreRestricted(than: dataset) else { throw .restricted(other.name) }
-            return .otherDataset(other.name)
-        }
+    private static func origin(of input: OpenedFile, for dataset: DatasetDescription) -> Origin? {
+        if let other = input.otherSource { return .otherDataset(other.name) }
         guard let column = input.records.versionColumn else { return input.exportTime.map(Origin.unversioned) }
         return dataset.versionKey(of: column) == nil ? .otherRights : column.fields == nil ? .olderRelease : nil
     }

@@ -142,8 +142,8 @@ struct UpdateFlow {
             guard problem.number == WireError.limitReached.number, sent.isFile else { throw problem }
             return pages.form(visit.words.limitReached, problem.status)
         case .comparison(let sentence): return pages.form(visit.words.relayed(sentence), .unprocessableEntity)
-        case .restricted(let name): return pages.form(refusingWorkbookOf: name)
         case .file(let refusal):
+            if let name = refusal.restrictedSource { return pages.form(refusingWorkbookOf: name) }
             guard refusal.cause == nil else { return pages.form(refusing: Problem(refusal, written: 0)) }
             let choices = FileAnswers.offered(by: refusal.remedy) {
                 guard case .file(let content) = sent.content else { return [] }

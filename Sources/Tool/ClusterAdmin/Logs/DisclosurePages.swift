@@ -11,10 +11,7 @@ package struct DisclosurePages {
     private var widths: [Int]?
     /// Whether no line was found.
     package private(set) var isEmpty = true
-    private var csv: CSVOutput
-
-    /// Cells of CSV that a spreadsheet would take for formulas.
-    package var formulas: Int { csv.formulas }
+    private let csv: CSVOutput
 
     private static let schema = "kho.disclosure.search/1"
 

@@ -1,27 +1,30 @@
 import Core
-import Localization
 import Tabular
 
 /// The output of every command with `-o csv`.
 package struct CSVOutput {
-    private var lines: CSVLines
+    private let lines: CSVLines
     /// Characters that a terminal would act on are written as escapes.
     private let isEscaping: Bool
 
-    /// Texts written so far that a spreadsheet would take for formulas.
-    package var formulas: Int { lines.formulas }
-
+    /// For a report, which people read.
+    ///
     /// - Parameter isForSpreadsheet: `--bom`.
     package init(on terminal: Terminal, isForSpreadsheet: Bool = false) {
-        lines = CSVLines(CSVDialect(hasByteOrderMark: isForSpreadsheet))
+        self.init(on: terminal, CSVDialect(hasByteOrderMark: isForSpreadsheet, isReport: true))
+    }
+
+    /// For records.
+    package init(on terminal: Terminal, _ dialect: CSVDialect) {
+        lines = CSVLines(dialect)
         isEscaping = terminal.outputIsTerminal
     }
 
     /// The first line.
-    package mutating func header(_ names: [String]) -> String { lines.header(names.map(shown)) }
+    package func header(_ names: [String]) -> String { lines.header(names.map(shown)) }
 
     /// A line for each row.
-    package mutating func text(of rows: [Document], _ columns: [Table.Column]) -> String {
+    package func text(of rows: [Document], _ columns: [Table.Column]) -> String {
         var text: String = ""
         for row in rows {
             let values: [Document] = columns.map { $0.value(in: row) }
@@ -29,15 +32,6 @@ package struct CSVOutput {
             text += lines.line(cells) { Self.isNumber(values[$0], in: columns[$0]) }
         }
         return text
-    }
-
-    /// Warns of so many formulas, if there are any.
-    package static func warn(ofFormulas count: Int, remedy: Message = "for a spreadsheet add --bom") {
-        guard count > 0 else { return }
-        let number: String = HumanText.grouped(count)
-        StandardStreams.warn(
-            "texts that a spreadsheet would take for formulas, as they begin with =, +, - or @: \(number)")
-        StandardStreams.note(remedy)
     }
 
     private func shown(_ text: String) -> String { isEscaping ? HumanText.escaped(text) : text }

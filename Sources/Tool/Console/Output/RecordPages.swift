@@ -1,6 +1,7 @@
 import Core
 import JSON
 import Records
+import Tabular
 
 /// Many records as text, page by page, so that memory does not grow with their number.
 ///
@@ -13,16 +14,13 @@ package struct RecordPages {
     private var page: [Document] = []
     private var widths: [Int]?
     private var count = 0
-    private var csv: CSVOutput
-
-    /// Cells of CSV that a spreadsheet would take for formulas.
-    package var formulas: Int { csv.formulas }
+    private let csv: CSVOutput
 
     /// Rows of one page.
     private static let pageRows = 200
 
-    package init(rows: RecordRows, format: OutputFormat, terminal: Terminal, isForSpreadsheet: Bool = false) {
-        csv = CSVOutput(on: terminal, isForSpreadsheet: isForSpreadsheet)
+    package init(rows: RecordRows, format: OutputFormat, terminal: Terminal, dialect: CSVDialect = CSVDialect()) {
+        csv = CSVOutput(on: terminal, dialect)
         self.rows = rows
         self.format = format
         self.terminal = terminal

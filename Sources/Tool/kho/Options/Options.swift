@@ -22,16 +22,29 @@ struct OutputOptions: ParsableArguments {
         guard !bom || output == .csv else { throw ValidationError("--bom is for CSV: add -o csv") }
     }
 
+    func print(_ report: Report) { print(report, as: CSVDialect(hasByteOrderMark: bom, isReport: true)) }
+
     /// Prints the answer with every doubt that has arisen, so a command knows its doubts before it prints.
-    func print(_ report: Report) {
+    func print(_ report: Report, as dialect: CSVDialect) {
         var report: Report = report
         let whole: Completeness = CommandResult.add(report.completeness ?? Completeness())
         if report.completeness != nil || !whole.isComplete { report.completeness = whole }
         let lines: String = output == .table ? whole.lines(on: .current()) : ""
         guard output == .csv else { return StandardStreams.write(report.rendered(output, on: .current()) + lines) }
-        var csv = CSVOutput(on: Terminal.current(), isForSpreadsheet: bom)
-        StandardStreams.write(report.csv(by: &csv))
-        CSVOutput.warn(ofFormulas: csv.formulas)
+        StandardStreams.write(report.csv(by: CSVOutput(on: Terminal.current(), dialect)))
+    }
+}
+
+/// `--exact`, of the commands that write records.
+struct ExactTextOption: ParsableArguments {
+    @Flag(help: "Write CSV without an apostrophe before texts that a spreadsheet could run.")
+    var exact: Bool = false
+
+    /// Throws if the other options ask for a file for a spreadsheet.
+    func dialect(bom: Bool, separator: CSVDialect.Separator = .comma) throws(CommandError) -> CSVDialect {
+        let dialect = CSVDialect(separator: separator, hasByteOrderMark: bom, isExact: exact)
+        guard exact, dialect.isForSpreadsheet else { return dialect }
+        throw .usage("--exact cannot be combined with --bom or --separator")
     }
 }
 

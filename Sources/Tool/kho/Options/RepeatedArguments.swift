@@ -24,6 +24,8 @@ struct RepeatedArguments {
 
     /// The arguments of an export, without the file and its format.
     var ofAnyFormat: String {
-        without(options: ["-f", "--file", "-o", "--output", "--format", "--separator"], flags: ["--bom", "--resume"])
+        without(
+            options: ["-f", "--file", "-o", "--output", "--format", "--separator"],
+            flags: ["--bom", "--exact", "--resume"])
     }
 }

@@ -25,7 +25,8 @@ struct ExportCommand: AsyncParsableCommand {
             list is a|b, or a JSON array if an element is empty, has a bar, comma or semicolon, or begins or ends with \
             a space.
 
-            With --bom or --separator ';' a text that begins with =, +, - or @ gets an apostrophe, so that no spreadsheet computes it. kho import removes it.
+            In CSV, a text that a spreadsheet could run gets an apostrophe, unless you give --exact. With --bom or \
+            --separator ';' every text that begins with =, +, - or @ gets one. kho import removes it.
 
             The right to scan is needed; an agreement for export alone is not enough. A record that changes during the \
             export is written as it was before or after the change. The progress is kept in FILE.kho-export, for \
@@ -44,6 +45,7 @@ struct ExportCommand: AsyncParsableCommand {
     var format: ExportFormat?
     @Flag(help: "Begin CSV with a byte order mark, by which Excel knows that it is UTF-8.")
     var bom = false
+    @OptionGroup var text: ExactTextOption
     @Option(help: ArgumentHelp("Column separator of CSV; with ';' numbers have a decimal comma.", valueName: "sign"))
     var separator = CSVDialect.Separator.comma
     @Option(name: .customLong("where"), help: ArgumentHelp("Filter, such as \"district = 'D01' AND workers >= 5\".", valueName: "filter"))
@@ -69,6 +71,7 @@ struct ExportCommand: AsyncParsableCommand {
         guard format != .xlsx || file != nil || !Terminal.current().outputIsTerminal else {
             throw CommandError.usage("a workbook is not for a terminal", remedy: "kho export \(arguments) -f \(workbookName)")
         }
+        let dialect = try text.dialect(bom: bom, separator: separator)
         try transfer.protect(from: file)
         let client = try await transfer.client()
         defer { client.close() }
@@ -79,9 +82,11 @@ struct ExportCommand: AsyncParsableCommand {
         // "No right" is not "no value": a column that the caller may only write would hold neither.
         let chosen = named.filter { fields != nil || !dataset.writeOnly.contains($0.id) }
         let total = format == .xlsx ? try await countForWorkbook(client, dataset, filter) : nil
-        var writer = RecordWriter(recordFormat(format, dataset), RecordColumns(keyName: dataset.keyName, fields: chosen))
+        let columns = RecordColumns(keyName: dataset.keyName, fields: chosen)
+        var writer = RecordWriter(recordFormat(format, dialect, dataset), columns)
+        let options = (separator == .comma ? "" : separator.rawValue) + (bom ? "+bom" : text.exact ? "+exact" : "")
         let query = ExportFile.Query(
-            dataset: dataset.code, format: format.rawValue + (separator == .comma ? "" : separator.rawValue) + (bom ? "+bom" : ""),
+            dataset: dataset.code, format: format.rawValue + options,
             filter: filter, fields: chosen.map(\.name).joined(separator: ","))
         var output = try ExportFile.open(file, format == .xlsx ? nil : query, resuming: resume)
         let last = output.lastKey
@@ -107,7 +112,6 @@ struct ExportCommand: AsyncParsableCommand {
         } catch {
             progress.finish(output.records - old)
             try output.save()
-            CSVOutput.warn(ofFormulas: writer.formulas)
             var failure = error
             if let file, format == .xlsx, output.isStream {
                 failure.details.append("\(file) is not whole")
@@ -123,11 +127,7 @@ struct ExportCommand: AsyncParsableCommand {
         let rate = seconds > 0 ? Int(Double(output.records - old) / seconds) : 0
         let count = HumanText.grouped(output.records), speed = HumanText.grouped(rate)
         StandardStreams.note(file.map { "\(count) records in \($0), \(speed)/s" } ?? "\(count) records, \(speed)/s")
-        if writer.formulas > 0 {
-            CSVOutput.warn(
-                ofFormulas: writer.formulas,
-                remedy: "for a spreadsheet add --bom, or write a workbook: kho export \(arguments) -f \(workbookName)")
-        } else if format == .csv, file != nil, Terminal.current().errorsAreTerminal {
+        if format == .csv, file != nil, Terminal.current().errorsAreTerminal {
             StandardStreams.note("Excel drops the leading zeros of codes in CSV; for Excel: kho export \(arguments) -f \(workbookName)")
         }
     }
@@ -139,9 +139,11 @@ struct ExportCommand: AsyncParsableCommand {
     private var arguments: String { RepeatedArguments().ofAnyFormat }
     private var workbookName: String { Paths.unusedName(dataset, ".xlsx") }
 
-    private func recordFormat(_ format: ExportFormat, _ dataset: DatasetDescription) -> RecordFormat {
+    private func recordFormat(
+        _ format: ExportFormat, _ dialect: CSVDialect, _ dataset: DatasetDescription
+    ) -> RecordFormat {
         switch format {
-        case .csv: .csv(CSVDialect(separator: separator, hasByteOrderMark: bom))
+        case .csv: .csv(dialect)
         case .jsonl: .jsonl
         case .xlsx:
             .workbook(

@@ -37,7 +37,7 @@ struct ImportCommand: AsyncParsableCommand {
     var dryRun = false
     @Flag(help: "Compare the file with the stored records, and show what would change. Write nothing.")
     var diff: Bool = false
-    @Flag(help: "Write the edited cells of a clerk's workbook even if their values have changed since its download.")
+    @Flag(help: "Write even over records or values that have changed since the file was exported.")
     var overwrite: Bool = false
     @Option(help: ArgumentHelp("List the rejected records in this CSV file: line, column, rule, message.", valueName: "file"), completion: .file())
     var rejects: String?
@@ -107,6 +107,12 @@ struct ImportCommand: AsyncParsableCommand {
         }
 
         let input = try await OpenedFile.at(file, state, dataset, client, needsKeys: mirror || diff)
+        // A resumed import has changed records itself, and --diff shows what would be undone.
+        if !(overwrite || resume || diff || fill != nil) {
+            do throws(FileRefusal) { try input.requireCurrent(in: dataset) } catch {
+                throw CommandError(error, file: file)
+            }
+        }
         input.warnOfSource(for: dataset)
         input.say(isWhole: state.isWhole)
         var options = ImportOptions()
@@ -148,7 +154,7 @@ struct ImportCommand: AsyncParsableCommand {
         if let statePath { unlink(statePath) }
         tell(summary.rejects, summary.progress.rejected)
         if let filling, filling.leftEmpty > 0, summary.progress.written == 0 {
-            StandardStreams.warn("the file has no value for the empty fields; is it from before their deletion?")
+            StandardStreams.doubt("the file has no value for the empty fields; is it from before their deletion?")
         } else if let skipped = filling?.skipped, skipped > 0 {
             StandardStreams.note("records of the file that are absent or need no value: \(HumanText.grouped(skipped))")
         }
@@ -192,8 +198,11 @@ struct ImportCommand: AsyncParsableCommand {
             if !fields.contains(field) { fields.append(field) }
         }
         // The extract relies on the dataset of its moment, which may have had one.
-        if dataset.summary?.person == nil {
-            StandardStreams.warn("the dataset names no person, so a record that is somebody else's now is filled too")
+        let isPersonal = fields.contains { dataset.schema.field($0)?.sensitivity ?? .public >= .personal }
+        guard dataset.summary?.person != nil || !isPersonal || overwrite else {
+            throw .badData(
+                "the dataset names no person, so a record that is somebody else's now is filled too",
+                remedy: "--overwrite, if no key has passed to another person")
         }
         do throws(KhoError) {
             return try await FieldFilling.scan(
@@ -266,7 +275,7 @@ struct ImportCommand: AsyncParsableCommand {
 
     private static let groupsMax = 10
 
-    /// Refuses if the settled records were undone. Warns if some have changed, or the writer may not know.
+    /// Refuses if the settled records were undone. Doubts the result if some have changed, or that is unknown.
     private func checkResumption(
         _ state: ImportState, of dataset: DatasetDescription, by client: KhoClient
     ) async throws(CommandError) {
@@ -282,15 +291,16 @@ struct ImportCommand: AsyncParsableCommand {
             if check.looksUndone {
                 throw .badData(finding, details: [cost], remedy: "--keep-changes to go on and leave them as they are")
             }
-            StandardStreams.warn(finding)
+            StandardStreams.doubt(finding)
             StandardStreams.note(cost)
         }
         if state.isMirror {
-            StandardStreams.warn("--resume removes no records: repeat the command with --mirror afterwards")
+            StandardStreams.doubt("--resume removes no records: repeat the command with --mirror afterwards")
         }
         StandardStreams.note("continuing after line \(HumanText.grouped(state.progress.line))")
         guard isChecked, check == nil else { return }
-        StandardStreams.warn("if the earlier lines' records were undone or deleted since, import again without --resume")
+        StandardStreams.doubt(
+            "if the earlier lines' records were undone or deleted since, import again without --resume")
     }
 
     /// One line for each column and cause: one mistake is often made in every line.
@@ -320,9 +330,9 @@ struct ImportCommand: AsyncParsableCommand {
     /// Only a node knows the other records, the indexes and the agreements.
     private func tellUnchecked(_ dataset: DatasetDescription) {
         if let pause = dataset.pause(of: .write) {
-            StandardStreams.warn(CommandError(pause).message)
+            StandardStreams.doubt(CommandError(pause).message)
         } else if !dataset.actions.contains(.write) {
-            StandardStreams.warn("you have no right to write \(dataset.code): ask its owner for an agreement")
+            StandardStreams.doubt("you have no right to write \(dataset.code): ask its owner for an agreement")
         }
         guard !diff else { return }
         StandardStreams.note("""

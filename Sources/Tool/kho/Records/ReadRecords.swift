@@ -75,8 +75,10 @@ struct GetCommand: AsyncParsableCommand {
     @Argument(help: "Record key.") var key: String
     @OptionGroup var cluster: ClusterOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup var text: ExactTextOption
 
     func run() async throws {
+        let dialect = try text.dialect(bom: output.bom)
         let client = try await cluster.client()
         defer { client.close() }
         let (rows, options) = try await records.looked(up: client)
@@ -87,7 +89,7 @@ struct GetCommand: AsyncParsableCommand {
             throw CommandError(error)
         }
         guard let record = reply.value else { throw Self.notFound(key, rows.dataset) }
-        output.print(Self.report(record, rows, reply.info))
+        output.print(Self.report(record, rows, reply.info), as: dialect)
     }
 
     static func notFound(_ key: String, _ dataset: DatasetDescription) -> CommandError {

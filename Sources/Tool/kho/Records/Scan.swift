@@ -23,8 +23,10 @@ struct ScanCommand: AsyncParsableCommand {
     var limit: UInt32?
     @OptionGroup var cluster: ClusterOptions
     @OptionGroup var output: OutputOptions
+    @OptionGroup var text: ExactTextOption
 
     func run() async throws {
+        let dialect = try text.dialect(bom: output.bom)
         let client = try await cluster.client()
         defer { client.close() }
         let (rows, options) = try await records.looked(up: client)
@@ -33,8 +35,7 @@ struct ScanCommand: AsyncParsableCommand {
             if !order.isEmpty { try Self.check(order, of: rows.dataset) }
             return selection
         }
-        var pages = RecordPages(rows: rows, format: output.output, terminal: .current(), isForSpreadsheet: output.bom)
-        defer { CSVOutput.warn(ofFormulas: pages.formulas) }
+        var pages = RecordPages(rows: rows, format: output.output, terminal: .current(), dialect: dialect)
         StandardStreams.write(pages.begin())
         do throws(KhoError) {
             var records = client.scan(rows.dataset.id, selection, order: order, limit: limit, options).makeAsyncIterator()
