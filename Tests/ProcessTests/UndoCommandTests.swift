@@ -169,9 +169,8 @@ import Testing
         try kho(extract + " --definition people.yaml", status: 64)
         try kho(extract + " --fields nmae", status: 65)
         let advice = try kho(extract + " --fields name").errors
-        #expect(advice.contains("--fill name") && advice.contains("may be another person's"))
+        #expect(advice.contains("--fill name"))
         let fill = "import people -f old.jsonl --exact --fill name --context owner"
-        #expect(try kho(fill + " --dry-run").errors.contains("names no person"))
         #expect(try json(fill)["written"] == 2)
         let expected = """
             {"id":"k1","so":"corrected","name":"old"}

@@ -121,7 +121,7 @@ package final class ScratchState {
 
     /// Removes the erased records, first those that this cluster erased itself.
     /// Their bytes stay in the scratch file's free pages, which no snapshot of it has.
-    func erase(_ erasures: LaterErasures) throws(ReplayError) -> [LaterErasures.Removal] {
+    package func erase(_ erasures: LaterErasures) throws(ReplayError) -> [LaterErasures.Removal] {
         var removals: [LaterErasures.Removal] = []
         for dataset in try catalogue().datasets {
             var rest: [LaterErasures.Erasure] = erasures.all.filter {

@@ -40,7 +40,7 @@ package struct UndoReject: Equatable, Sendable {
     /// Writes the list as CSV. Keys may be personal data, so only the user can read it. A file that is no such list is
     /// kept under another name.
     package static func write(_ rejects: [UndoReject], to file: OutputFile) throws(CommandError) {
-        var lines = CSVLines(CSVDialect(hasByteOrderMark: true))
+        let lines = CSVLines(CSVDialect(hasByteOrderMark: true))
         let header: [UInt8] = Array(lines.line(["key", "field", "rule", "message"]).utf8)
         let isOther: Bool = Paths.hasContents(file.path) && !ProtectedFiles.start(of: file.path).starts(with: header)
         try file.write(header + rejects.flatMap { lines.line($0.cells).utf8 })

@@ -69,9 +69,7 @@ package struct Report: Sendable {
         switch format {
         case .json: return JSONWriter.indented(whole) + "\n"
         case .yaml: return YAMLWriter.text(whole)
-        case .csv:
-            var output = CSVOutput(on: terminal)
-            return csv(by: &output)
+        case .csv: return csv(by: CSVOutput(on: terminal))
         case .table:
             var localization = localization
             localization.spellsOut = terminal.outputIsTerminal
@@ -93,7 +91,7 @@ package struct Report: Sendable {
     }
 
     /// The rows as CSV, below their header.
-    package func csv(by output: inout CSVOutput) -> String {
+    package func csv(by output: CSVOutput) -> String {
         let table: Table = table
         let columns: [Table.Column] = table.columns.filter { !$0.isLastInFiles } + table.columns.filter(\.isLastInFiles)
         return output.header(columns.map(\.member)) + output.text(of: table.rows, columns)

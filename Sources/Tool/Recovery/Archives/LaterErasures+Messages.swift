@@ -5,11 +5,6 @@ import Replay
 import Store
 
 extension LaterErasures {
-    /// For an extraction of a single backup.
-    package static let unknownToBackup: Message = """
-        a backup knows no later erasures, so those records come back: use the archive's directory, or erase them again
-        """
-
     /// Returns the number of removed records. It names the other clusters that erased some, and needs `--force` for one
     /// that ran beside this one, and to keep a record whose erasure is in doubt.
     package func admit(_ all: [Removal], in cluster: ClusterID, force: Bool) throws(CommandError) -> Int {

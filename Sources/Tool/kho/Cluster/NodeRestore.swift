@@ -69,7 +69,7 @@ extension NodeCommand {
             var outcome = GateOutcome()
             var bar = WorkBar("restore", total: Int(file.bytes), unit: "bytes")
             if let folder, gate.changesState {
-                let state = try copy(key: key, in: folder)
+                let state = try sealed.copy(key: key, in: folder)
                 outcome = try gate.pass(state, for: configuration.data)
                 restore = try told { () throws(RestoreError) in
                     try DirectoryRestore(configuration, StateImage(state, replacing: image) { folder.isInterrupted })
@@ -85,18 +85,6 @@ extension NodeCommand {
             }
             outcome.print(report, to: output)
             conclude(archives, configuration)
-        }
-
-        /// Decrypts the backup for the gate. Its damage is told as it is without the gate.
-        private func copy(key: BackupKey, in folder: ArchiveScratch) throws(CommandError) -> ScratchState {
-            do throws(ReplayError) { return try ScratchState(backup: sealed.file, key: key, in: folder.path) } catch {
-                guard case .damaged(let fault, _) = error else { throw CommandError(error) }
-                switch fault.cause {
-                case .backup(let cause): throw NodeCommand.failure(.backup(cause), sealed, check: false)
-                case .content(let reason): throw NodeCommand.failure(.content(reason), sealed, check: false)
-                default: throw CommandError(error)
-                }
-            }
         }
 
         /// Lists the archives in reach, and offers one that ends later unless a moment was chosen.

@@ -69,12 +69,12 @@ struct ReachedArchives {
 
     /// Reads the folders. One that is not named and cannot be read only causes a warning.
     init(
-        after source: NewClusterSource, named: String?, orOf node: NodeConfiguration, key: String?,
+        after source: NewClusterSource, named: String?, orOf node: NodeConfiguration?, key: String?,
         ignoring ignored: [String]
     ) throws(CommandError) {
         self.source = source
         self.key = key
-        data = node.data
+        data = node?.data ?? ""
         account = GateAccount(after: Branch.Source(source.last, of: source.cluster), among: [])
         switch source.kind {
         case .archive(let moment):
@@ -83,7 +83,7 @@ struct ReachedArchives {
         case .backup(let path): try list(Self.folder(of: path), isNamed: false, isExpected: false)
         case .node: break
         }
-        if let folder = named ?? node.archive?.folder {
+        if let folder = named ?? node?.archive?.folder {
             try list(folder, isNamed: named != nil, isExpected: !source.isArchive)
         }
         var reach = ArchiveReach()

@@ -99,7 +99,6 @@ struct DisclosureCommand: ParsableCommand {
             }
             guard !forPerson else { return try await answerPerson(request, query) }
             var pages = DisclosurePages(format: output.output, showsKeys: files != nil, isForSpreadsheet: output.bom)
-            defer { CSVOutput.warn(ofFormulas: pages.formulas) }
             let gaps: [LogGap]
             var unsearched: [UnsearchedDataset]?
             if let files {
