@@ -135,7 +135,7 @@ package struct Restoration {
         guard new != old else { return }
         // A file that cannot be written must not keep the cluster from serving.
         guard (try? FileAccess.replace(target, Array(new.utf8), mode: 0o644)) != nil else {
-            return StandardStreams.warn("set active to \(file.active) in \(path), which cannot be written")
+            return StandardStreams.doubt("set active to \(file.active) in \(path), which cannot be written")
         }
         StandardStreams.note("\(path) now has \(file.active) as its active site")
     }

@@ -54,14 +54,14 @@ package struct KeyReport {
     package func advise() {
         guard let usage else { return }
         if let path = usage.keyless.first {
-            StandardStreams.warn("no line of the key file opens \(path); such files found: \(usage.keyless.count)")
+            StandardStreams.doubt("no line of the key file opens \(path); such files found: \(usage.keyless.count)")
             StandardStreams.note("kho node backup-key FILE --merge COPY adds the keys of another node or a spare copy")
         }
         if needs.contains(where: { $0.need == .unused }) {
             StandardStreams.note("before you delete a line, check the other copies of the archive and other backups")
         }
         guard needs.contains(where: { $0.need == .unknown }) else { return }
-        if let path = usage.unreadable.first { StandardStreams.warn("\(path) cannot be read, so it may need any key") }
+        if let path = usage.unreadable.first { StandardStreams.doubt("\(path) cannot be read, so it may need any key") }
         if usage.skipped > 0 { StandardStreams.note("pieces that only --keys opens: \(usage.skipped)") }
     }
 }

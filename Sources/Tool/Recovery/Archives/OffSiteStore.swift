@@ -12,7 +12,7 @@ package enum OffSiteStore {
     private static let transport: String = "kho-archive"
 
     /// Adds the store's earlier backups, if this is a node's folder that lacks one for the moment. The store then stays
-    /// mounted until the process ends. If it cannot be read, this warns and returns the inventory as it is.
+    /// mounted until the process ends. If it cannot be read, this returns the inventory as it is, with a doubt.
     package static func extend(_ inventory: ArchiveInventory, to moment: Moment) -> ArchiveInventory {
         guard inventory.lacksBackup(from: moment), FileAccess.exists(inventory.folder + "/outbox"),
             Environment.value("KHO_ARCHIVE_TO") != nil || FileAccess.exists("/etc/kho/archive.env"),
@@ -22,7 +22,7 @@ package enum OffSiteStore {
         if let folder = mount(by: script), let extended = try? inventory.addingEarlierBackups(from: folder) {
             return extended
         }
-        StandardStreams.warn("the off-site store cannot be read, so only the backups in \(inventory.folder) count")
+        StandardStreams.doubt("the off-site store cannot be read, so only the backups in \(inventory.folder) count")
         return inventory
     }
 
