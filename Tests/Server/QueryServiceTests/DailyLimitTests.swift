@@ -23,7 +23,10 @@ import Wire
     @Test func readsEndAtTheLimitUntilMidnight() async throws {
         let clock = TestClock()
         clock.advance(milliseconds: UInt64(LocalDay(at: clock.wallMilliseconds).end - clock.wallMilliseconds - 5_000))
-        let world = try await World.logged(houses: 30, settings: clock.set)
+        let world = try await World.logged(houses: 30) {
+            clock.set(&$0)
+            $0.stepMilliseconds = .infinity
+        }
         let near = try await Asker(world, as: "near")
         // What was read before there was a limit counts too.
         _ = try await near.get(World.key(0))
