@@ -43,6 +43,8 @@ let peerTargets = [
                 [1, 1, 0, 1, 97, 0, 2, 1, 2, 0, 1, 98, 0, 1, 99],
                 [1, 3] + [UInt8](repeating: 0, count: 3) + [1] + [UInt8](repeating: 0, count: 24) + [0, 1, 3, 0, 0, 0, 7, 0, 1, 65, 0, 0, 0],
                 Command.fence(LoggedFence(on: ClusterID(high: 1, low: 2), time: 3)).encoded(),
+                Command.close(Closing(.gap, of: ClusterID(high: 1, low: 2), end: LogIndex(3), at: .zero)).encoded(),
+                Command.open(through: LogIndex(3), actor: PrincipalID(2)).encoded(),
                 Command.gaps([KnownGap(id: 7, .restored, node: "q1", from: 1, until: 2)]).encoded(),
             ]
         }),
@@ -81,7 +83,7 @@ private func expectTouched(_ bytes: [UInt8]) throws {
         case .openSession?, nil: break
         case .mark?, .gaps?, .fence?, .shares?, .indexStep?, .indexHint?:
             if noted.touched.newest(DatasetID(1)) == index { throw FuzzFinding(what: "a mark or a step touches records") }
-        case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?, .act?:
+        case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?, .act?, .close?, .open?:
             if noted.touched.newest(DatasetID(1)) != index { throw FuzzFinding(what: "what is no write does not touch everything") }
         }
     }

@@ -86,7 +86,7 @@ struct ModelState {
         case let .indexHint(hint):
             bulk.follow(hint)
             return .written(entry.index)
-        case .gaps, .fence, .shares: return .written(entry.index)
+        case .gaps, .fence, .shares, .close, .open: return .written(entry.index)
         case let .catalogueChanges(changes, _):
             for change in changes { _ = self.change(change, entry) }
             return found(9, entry)
