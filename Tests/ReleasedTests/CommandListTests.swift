@@ -70,18 +70,20 @@ import Testing
     /// `KhoClientOf…` is complete: it names every declaration of the release's public interface that the program of
     /// an earlier release does not use.
     @Test(arguments: ReleasedData.releases) func everyDeclarationOfKhoClientIsUsed(_ release: String) throws {
-        let tests = URL(filePath: #filePath).deletingLastPathComponent().path
-        let words = Set(
-            try Files.text("\(tests)/Clients/KhoClientOf\(release).swift").split {
-                !$0.isLetter && !$0.isNumber && $0 != "_"
-            })
         func interface(_ release: String) throws -> [Substring] {
             try Files.text("\(ReleasedData.folder)/\(release)/interface.txt").split(separator: "\n")
         }
         let declarations = try interface(release)
         #expect(declarations.count > 300)
         let earlier = Set(try ReleasedData.releases.prefix { $0 != release }.flatMap(interface))
-        for declaration in declarations where !earlier.contains(declaration) {
+        let added = declarations.filter { !earlier.contains($0) }
+        guard !added.isEmpty else { return }
+        let tests = URL(filePath: #filePath).deletingLastPathComponent().path
+        let words = Set(
+            try Files.text("\(tests)/Clients/KhoClientOf\(release).swift").split {
+                !$0.isLetter && !$0.isNumber && $0 != "_"
+            })
+        for declaration in added {
             // `Module Type.member(label:): text`; what is not called by a name is an operator, an initialiser or a subscript.
             let path = declaration.split(separator: " ")[1].prefix { $0 != "(" && $0 != ":" }
             let name = path.split(separator: ".").last {

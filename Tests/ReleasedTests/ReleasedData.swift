@@ -21,6 +21,8 @@ struct ReleasedData: CustomTestStringConvertible, Sendable {
     /// `COMMIT/NAME`
     let name: String
     var testDescription: String { name }
+    /// The commit.
+    var release: String { String(name.prefix { $0 != "/" }) }
 
     static let all: [ReleasedData] = releases.flatMap { release in
         Files.names(in: "\(folder)/\(release)").filter { $0.hasSuffix(".tar.xz") }

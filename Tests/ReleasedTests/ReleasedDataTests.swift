@@ -16,6 +16,25 @@ import Testing
         }
     }
 
+    @Test func aDeclaredChangeNamesAKeptCommandAndIsInTheChangelog() throws {
+        for change in DeclaredChange.all {
+            let changelog = try Files.text(ReleasedData.folder + "/../../CHANGELOG.md")
+            #expect(changelog.replacing(/\s+/, with: " ").contains(change.changelog), "\(change)")
+            #expect(!change.changelog.isEmpty && (change.status != nil || !change.differences.isEmpty), "\(change)")
+            for release in change.releases {
+                let commands = try ReleasedData.all.filter { $0.release == release }.map { try $0.commands() }
+                #expect(commands.flatMap { $0.both + $0.opened }.count { $0.file == change.file } == 1, "\(change)")
+            }
+        }
+    }
+
+    @Test func aDeclaredChangeExplainsOnlyItsOwnDifferences() {
+        let change = DeclaredChange(file: "a.json", releases: [], differences: [".ok is bool(false)"], changelog: "")
+        let (declared, other) = (".ok is bool(false), not bool(true)", ".lines has 1 elements, not 2")
+        #expect(change.explains([declared]))
+        for found in [[], [other], [declared, other]] { #expect(!change.explains(found)) }
+    }
+
     /// Nodes start on the directories that a release's killed nodes left, then a new cluster begins with its backup.
     /// Both are given the commands that the release was given.
     @Test(
@@ -35,7 +54,10 @@ import Testing
         #expect(!both.isEmpty)
         for (folder, commands) in [("opened", both + opened), ("restored", both)] {
             for command in commands where !Self.corrected.contains(command.words) {
-                do { try compare(command, folder, in: scratch.path) } catch {
+                let change = DeclaredChange.all.first {
+                    $0.file == command.file && $0.releases.contains(data.release) && $0.clusters.contains(folder)
+                }
+                do { try compare(command, folder, in: scratch.path, declared: change) } catch {
                     Issue.record("\(folder): \(command.words)\n\(error)")
                 }
             }
@@ -68,17 +90,20 @@ import Testing
         "contents/ask 400 owner '/v1/datasets/giay-phep/records?order=con_han'",
     ]
 
-    private func compare(_ command: ReleasedData.Command, _ folder: String, in scratch: String) throws {
+    private func compare(
+        _ command: ReleasedData.Command, _ folder: String, in scratch: String, declared change: DeclaredChange?
+    ) throws {
         let answer = "\(scratch)/\(folder)/\(command.file)"
         let status = try Files.text(answer + ".status").split(separator: "\n").joined()
         let errors = try Files.text(answer + ".errors").suffix(1_000)
-        #expect(command.statuses.contains(status), "\(folder): \(command.words)\n\(errors)")
+        let statuses = change?.status.map { [$0] } ?? command.statuses
+        #expect(statuses.contains(status), "\(folder): \(command.words)\n\(errors)")
         guard command.comparison != .status else { return }
         let differences = command.comparison.differences(
             from: try Answer.document(try Files.bytes("\(scratch)/data/\(command.file)"), file: command.file),
             to: try Answer.document(try Files.bytes(answer), file: command.file))
         let text = differences.prefix(10).joined(separator: "\n")
-        #expect(differences.isEmpty, "\(folder): \(command.words)\n\(text)")
+        #expect(change?.explains(differences) ?? differences.isEmpty, "\(folder): \(command.words)\n\(text)")
     }
 
     /// The restored datasets have the records and the digests that the release restored or, where it did not, that its
