@@ -21,7 +21,7 @@ import Scenarios
     @Option(help: "The seed of the first file; each next file has the next number. By chance if not given.") var seed: UInt64?
     @Option(help: "A file to which each verdict is added as a line of JSON.") var results: String?
     @Option(help: "The folder of kho and khod.") var programs: String?
-    @Option(help: "The folder of kho and khod of release 0.7.0, with which a year begins.") var release: String?
+    @Option(help: "The folder of kho and khod of release 0.8.0, with which a year begins.") var release: String?
     @Flag(help: "Keep the folders, also of runs in which everything held.") var keep = false
     @Flag(help: "Print each fault as it was done.") var faults = false
 

@@ -24,7 +24,7 @@ import Synchronization
     ///   - seconds: how long clients call; nil for what the scenario says.
     ///   - folder: an empty folder; the owner's.
     ///   - programs: the folder of `kho` and `khod`.
-    ///   - release: the same of release 0.7.0, with which a `[year]` begins.
+    ///   - release: the same of release 0.8.0, with which a `[year]` begins.
     package init(
         _ scenario: Scenario, seconds: Int?, seed: UInt64, folder: String, programs: String, release: String? = nil,
         tell: @escaping @Sendable (String) -> Void

@@ -197,7 +197,7 @@ import Testing
     @Test func theYearNeedsTheLastReleaseAndRunsOnce() throws {
         let folder = try checkout(), command: [String] = ["Cluster/verify", "--long", "--only", "year"]
         let lacking = try run(command, in: folder.path)
-        #expect(lacking.status == 1 && lacking.text.contains("the history lacks commit ef35323e"), "\(lacking.text)")
+        #expect(lacking.status == 1 && lacking.text.contains("the history lacks commit edef6791"), "\(lacking.text)")
         try folder.write("Cluster/Scenarios/Files/year.toml", "")
         for tool in ["id", "curl"] { try folder.write("bin/" + tool, "#!/bin/sh\necho 0\n", isProgram: true) }
         for _ in 0..<2 {

@@ -23,7 +23,7 @@ import Records
     private(set) var repeated: Int = 0
     /// What an outage has added to all clocks.
     private(set) var skippedMilliseconds: Int = 0
-    /// That of release 0.7.0; 3 without it, so that the short form crosses the change of folding too.
+    /// That of release 0.8.0; 3 without it, so that the short form crosses the change of folding too.
     let firstLevel: Int64
     let stage: Stage
     let trouble: Trouble
@@ -53,7 +53,7 @@ import Records
         for name in ["kho-http", "kho-check"] { try Self.install(name, from: build, in: installed) }
         try Self.install("kho", from: run.release ?? build, in: installed)
         if let release = run.release {
-            firstLevel = 6
+            firstLevel = 7
             try Self.install("khod", from: release, in: installed)
         } else {
             firstLevel = 3

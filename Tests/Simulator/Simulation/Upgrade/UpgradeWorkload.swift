@@ -34,7 +34,7 @@ enum UpgradeWorkload {
         // On either side of the cursor after a build's first step.
         let number: Int = 504 + dice.below(16)
         switch dice.below(24) {
-        case 0: return .level(dice.pick([.four, .five, .six, .seven]), actor: ModelState.administrator)
+        case 0: return .level(dice.pick([.four, .five, .six, .seven, .eight]), actor: ModelState.administrator)
         case 1: return file
         case 2...3: return work.map { .indexStep(index: $0) }
         case 4: return write([operation(.delete, number)])
