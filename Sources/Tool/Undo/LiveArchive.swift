@@ -26,7 +26,7 @@ package enum LiveArchive {
         StandardStreams.note("waiting for the archive to get the last writes")
         let begun: ContinuousClock.Instant = .now
         while !wait.isOver(after: begun.duration(to: .now)) { usleep(100_000) }
-        if wait.isBehind { StandardStreams.warn(lag) }
+        if wait.isBehind { StandardStreams.doubt(lag) }
     }
 
     /// Returns the cluster with the writes of the last seconds, if a node is adding to the archive. Otherwise an import

@@ -27,10 +27,9 @@ final class RecordHistory {
     private(set) var runs: WriteRuns = .init()
     /// The other principals that wrote in the period.
     private(set) var otherWriters: Set<String> = []
-    /// The later writes that stay, and have left out unchanged rows. Those rows are in no entry of the log.
+    /// The later writes that stay, and have left out unchanged rows. Those rows are in no entry of the log. At a level
+    /// that does not note this, any put or update by the owner may be such a write.
     private(set) var confirmations: WriteRuns = WriteRuns()
-    /// Whether a later write that stays may be such a one, at a level that does not note it.
-    private(set) var mayMissSkippedRows: Bool = false
     /// The level before the period.
     let level: Level
     private let dataset: LiveDataset
@@ -76,17 +75,16 @@ final class RecordHistory {
         try writes.advance(through: end, observe: note)
     }
 
+    private func mayBeImport(_ write: AppliedWrite) -> Bool {
+        write.principal.utf8.starts(with: "\(dataset.description.owner)/".utf8)
+            && write.operations.contains { $0.kind != .delete }
+    }
+
     private func note(_ write: AppliedWrite) {
         let isInPeriod: Bool = request.period.contains(write.point)
         let isUndone: Bool = isInPeriod && write.principal == request.writer ?? write.principal
         if isUndone { runs.add(write) } else if isInPeriod { otherWriters.insert(write.principal) }
-        if !isUndone, !runs.all.isEmpty, write.omitsRows == true { confirmations.add(write) }
-        if !isUndone, !runs.all.isEmpty, write.omitsRows == nil,
-            write.principal.utf8.starts(with: "\(dataset.description.owner)/".utf8),
-            write.operations.contains(where: { $0.kind != .delete })
-        {
-            mayMissSkippedRows = true
-        }
+        if !isUndone, !runs.all.isEmpty, write.omitsRows ?? mayBeImport(write) { confirmations.add(write) }
         for operation in write.operations {
             if operation.isErasure, let trace = traces[operation.key] {
                 traces[operation.key] = Trace(before: nil, isErased: isUndone || trace.isWritten || trace.isErased)

@@ -31,7 +31,7 @@ package struct RunChoice {
         let (cluster, isBehind) = try await LiveArchive.settled(listed, in: inventory.folder, for: day)
         let period = day.widened(in: cluster)
         let search = try WriteSearch(cluster, dataset: code, period: period, in: scratch, isBehind: isBehind)
-        for omission in search.omissions { StandardStreams.warn(omission) }
+        for omission in search.omissions { StandardStreams.doubt(omission) }
         let choice = RunChoice(search.runs, by: writer)
         guard !choice.runs.isEmpty else {
             throw CommandError.checkFailed("the last 24 hours have no write to undo in \(code)", remedy: sinceAdvice)

@@ -29,8 +29,6 @@ package struct UndoPlan {
     let erasuresKnownThrough: LogIndex?
     /// Whether the period began below level 4, where a deletion at a person's request looks like any other.
     let hasUnmarkedDeletions: Bool
-    /// See `RecordHistory.mayMissSkippedRows`.
-    let mayMissSkippedRows: Bool
     /// Whether the period may have left out rows that an earlier run of the same file had written.
     let mayRepeatEarlierRun: Bool
     /// The later imports that may have confirmed a record which the plan changes or deletes.
@@ -56,7 +54,6 @@ package struct UndoPlan {
         (end, self.isCurrent) = (history.writes.replay.position, isCurrent)
         erasuresKnownThrough = live.lastErasure == nil ? nil : history.writes.replay.position.index
         hasUnmarkedDeletions = !history.level.knowsErasures
-        mayMissSkippedRows = history.mayMissSkippedRows
         mayRepeatEarlierRun = !history.level.notesOmittedRows || history.runs.all.contains(where: \.omitsRows)
         let present: ReplayedRecords = .init(of: dataset.id, in: history.writes)
         let deleted: [FieldID: String] = .init(

@@ -11,8 +11,10 @@ import Replay
 /// Which writes to undo.
 package struct UndoRequest: Sendable {
     let period: WritePeriod
-    /// `AGENCY/SYSTEM`; nil for every writer.
+    /// `AGENCY/SYSTEM`; nil for the period's only writer, or for all of them.
     let writer: String?
+    /// Whether the writes of several principals may be undone together.
+    package var takesAllWriters: Bool = false
     /// How long to wait for an archive that is behind the cluster.
     let patience: Duration
     /// Whether to go on with an archive that does not reach the cluster's state, and so may be of another history.
@@ -148,7 +150,13 @@ package struct UndoPreparation {
                 "dataset \(code) was deleted since, and an undo cannot fill the new one",
                 remedy: "kho node extract with --at, then kho import --exact")
         }
-        guard history.runs.all.isEmpty else { return }
+        let writers: [String] = history.runs.principals
+        guard writers.count <= 1 || request.takesAllWriters else {
+            throw .usage(
+                "the period has writes of \(writers.joined(separator: ", ")); nothing was written",
+                remedy: "--by with the principal whose writes are wrong, or --all-writers")
+        }
+        guard writers.isEmpty else { return }
         guard let writer = request.writer, !history.otherWriters.isEmpty else {
             throw .checkFailed("nothing was written to \(code) in this period", remedy: listWrites)
         }

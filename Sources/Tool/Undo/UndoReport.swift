@@ -43,10 +43,6 @@ package struct UndoReport {
             .map { HumanText.grouped($0) }
         StandardStreams.note(
             "records: \(counts[0]) to restore, \(counts[1]) to delete, \(counts[2]) unchanged, \(counts[3]) not undone")
-        if plan.changes > 0, plan.mayMissSkippedRows {
-            StandardStreams.warn(
-                "if a file was imported later, its unchanged rows are undone too: import that file again afterwards")
-        }
         if plan.mayRepeatEarlierRun {
             StandardStreams.note(
                 """
@@ -54,16 +50,15 @@ package struct UndoReport {
                 """)
         }
         if plan.erased > 0 { StandardStreams.note("records that stay erased: \(HumanText.grouped(plan.erased))") }
-        if plan.hasUnmarkedDeletions { StandardStreams.warn(LaterErasures.unmarked) }
         if !plan.isCurrent {
-            StandardStreams.warn(
+            StandardStreams.doubt(
                 """
                 the archive lacks the cluster's later writes, so the two cannot be compared; records written since \
                 are kept, but those deleted again may come back
                 """)
         }
         for (field, count) in plan.droppedValues.sorted(by: { $0.key < $1.key }) {
-            StandardStreams.warn(
+            StandardStreams.doubt(
                 """
                 field \(field) was deleted, so its values are not restored in \(HumanText.grouped(count)) records; \
                 kho node extract with --at and --fields has them
@@ -72,7 +67,13 @@ package struct UndoReport {
         for (list, codes) in plan.missingCodes.sorted(by: { $0.key < $1.key }) { announce(codes, of: list) }
     }
 
-    /// Refuses to undo rows that a later import may have confirmed; if that is allowed, warns of it.
+    /// Refuses to bring back a record that may have been deleted at a person's request.
+    package func checkUnmarkedDeletions() throws(CommandError) {
+        guard plan.hasUnmarkedDeletions, plan.steps.contains(where: { $0.kind == .put }) else { return }
+        throw .checkFailed(LaterErasures.unmarked, remedy: "kho node extract with --at, then kho import --exact")
+    }
+
+    /// Refuses to undo rows that a later import may have confirmed; if that is allowed, says what is left to do.
     package func checkLaterImports(areOverridden: Bool) throws(CommandError) {
         guard !plan.confirmations.isEmpty else { return }
         let imports: [Message] = plan.confirmations.suffix(Self.shownRejects).map {
@@ -80,39 +81,38 @@ package struct UndoReport {
         }
         guard areOverridden else {
             throw .checkFailed(
-                "a later import found rows unchanged, and this undo may take them back; nothing was written",
+                "a later import may have found rows unchanged, and this undo may take them back; nothing was written",
                 details: imports, remedy: "--despite-later-imports, and then import the later files again")
         }
         StandardStreams.warn("import these files again afterwards, since their unchanged rows may be undone too:")
         for line in imports { StandardStreams.tell("  \(line)") }
     }
 
-    /// Has a node write the undo into its audit file. A node that cannot do so does not prevent the undo.
-    package func audit(by client: KhoClient) async {
+    /// Has a node write the undo into its audit file. Throws if it does not confirm that.
+    package func audit(by client: KhoClient) async throws(CommandError) {
         var notice = UndoNotice()
         notice.dataset = plan.dataset.code
         notice.since = Int64(clamping: first.index.rawValue)
         notice.until = Int64(clamping: last.index.rawValue)
         notice.records = Int64(plan.changes)
         do throws(KhoError) { _ = try await client.steward(.undo, notice.document) } catch {
-            if case .node(let refusal) = error, refusal.code == .unsupported {
-                StandardStreams.warn("the audit file will lack this undo, since the node runs an older release")
-            } else {
-                StandardStreams.warn("the audit file may lack this undo: \(CommandError(error).message)")
-            }
+            var failure = CommandError(error)
+            failure.details.append("the undo could not be audited; nothing was written")
+            throw failure
         }
     }
 
     /// For a period that was chosen as one run: its principal may have written by other connections meanwhile.
-    package func warnOfOtherRuns() {
-        let others = plan.runs.all.count - 1
-        guard others > 0 else { return }
-        StandardStreams.warn(
-            "other runs of this principal in the same period that are undone too: \(HumanText.grouped(others))")
+    package func expectOneRun() throws(CommandError) {
+        guard plan.runs.all.count > 1 else { return }
+        let options: String = "--since \(first.index) --until \(last.index) --by \(plan.runs.all[0].principal)"
+        throw .usage(
+            "this principal has other runs in the same period; nothing was written",
+            remedy: "\(options) undoes all of them")
     }
 
     private func announce(_ codes: [String: Int], of list: String) {
-        StandardStreams.warn("these codes have left the list \(list), so their records cannot be restored:")
+        StandardStreams.doubt("these codes have left the list \(list), so their records cannot be restored:")
         for (code, count) in codes.sorted(by: { $0.key < $1.key }) {
             StandardStreams.tell("  \(code): \(Message("\(HumanText.grouped(count)) records"))")
         }
@@ -123,11 +123,11 @@ package struct UndoReport {
             """)
     }
 
-    /// Names the first records that were not undone.
+    /// Names the first records that were not undone. They make the result incomplete.
     package func tell(_ rejects: [UndoReject], file: String?) {
         guard !rejects.isEmpty else { return }
         let what: Message = "records that are not undone: \(HumanText.grouped(rejects.count))"
-        StandardStreams.note(file.map { "\(what); see \($0)" } ?? what)
+        StandardStreams.doubt(file.map { "\(what); see \($0)" } ?? what)
         for reject in rejects.prefix(Self.shownRejects) {
             StandardStreams.tell("  \(reject.keyText): \(reject.sentence)")
         }

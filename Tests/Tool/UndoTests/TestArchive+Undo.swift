@@ -44,10 +44,11 @@ extension TestArchive {
     /// Plans from the pieces that there are. It waits for more only if there is `waiting`.
     func plan(
         _ period: WritePeriod, by writer: String? = nil, of dataset: LiveDataset? = nil, trusts: Bool = false,
-        waiting: (() -> Void)? = nil
+        allWriters: Bool = false, waiting: (() -> Void)? = nil
     ) async throws -> UndoPlan {
-        let request: UndoRequest = .init(
+        var request: UndoRequest = .init(
             period, by: writer, patience: waiting == nil ? .zero : .seconds(3_600), trustsArchive: trusts)
+        request.takesAllWriters = allWriters
         return try await UndoPreparation(request, of: dataset ?? live(), from: .init(folder: folder, key: key))
             .plan(in: scratch, waiting: waiting ?? {})
     }

@@ -1,4 +1,5 @@
 import Catalogue
+import Console
 import Core
 import Records
 import Replay
@@ -30,9 +31,9 @@ import Testing
         #expect(try plan.lines() == ["delete added", "update changed old", "put deleted old"])
         #expect(plan.steps.map(\.condition) == [.modifiedAt(changedAt.next), .modifiedAt(changedAt), .absent])
         #expect(plan.rejects.map(\.keyText) == ["corrected", "gone"])
-        #expect(plan.unchanged == 2 && !plan.mayMissSkippedRows && plan.confirmations.isEmpty)
+        #expect(plan.unchanged == 2 && plan.confirmations.isEmpty)
         let whole = try await archive.plan(WritePeriod(since: period.since))
-        #expect(whole.changes == 6 && !whole.mayMissSkippedRows)
+        #expect(whole.changes == 6 && whole.confirmations.isEmpty)
     }
 
     @Test(arguments: [Level.five, .six]) func aLaterImportThatLeftRowsOutIsNamed(level: Level) async throws {
@@ -45,9 +46,8 @@ import Testing
         try archive.apply(.write(batch))
         try archive.flush()
         let plan = try await archive.plan(period)
-        #expect(plan.confirmations.map(\.first.index) == (batch.omitsRows ? [archive.last] : []))
-        #expect(plan.mayMissSkippedRows != batch.omitsRows)
-        #expect(((try? UndoReport(plan).checkLaterImports(areOverridden: false)) == nil) == batch.omitsRows)
+        #expect(plan.confirmations.map(\.first.index) == [archive.last])
+        #expect(throws: CommandError.self) { try UndoReport(plan).checkLaterImports(areOverridden: false) }
         #expect(try await archive.plan(WritePeriod(since: period.since)).confirmations.isEmpty)
         batch.omitsRows = true
         if level == .five { #expect(throws: StoreError.self) { try archive.apply(.write(batch)) } }
@@ -71,6 +71,40 @@ import Testing
         let search: WriteSearch = try .init(
             archive.archived(), dataset: "houses", period: .init(since: .time(.zero)), in: archive.scratch)
         #expect(search.runs.all.map { [$0.puts, $0.deletions] } == [[1, 0], [0, 1], [1, 0]])
+    }
+
+    /// - Parameter isOpen: whether the period lasts until now, and has the other's write only for that reason.
+    @Test(arguments: [false, true]) func severalWritersAreUndoneOnlyOnRequest(isOpen: Bool) async throws {
+        try archive.change(.principal, ["code": "other", "agency": "a"])
+        let first = try archive.period { try archive.put("imported", "wrong") }
+        try archive.put("registered", "right", as: "a/other")
+        try archive.flush()
+        let period = isOpen ? WritePeriod(since: first.since) : .init(since: first.since, until: .index(archive.last))
+        #expect(try await archive.refusal(period).contains("writes of a/other, a/sys"))
+        #expect(try await archive.plan(first).lines() == ["delete imported"])
+        #expect(try await archive.plan(period, by: "a/sys").lines() == ["delete imported"])
+        #expect(try await archive.plan(period, allWriters: true).lines() == ["delete imported", "delete registered"])
+    }
+
+    @Test func aChosenRunTakesNoOtherRunWithIt() async throws {
+        let one = try archive.period { try archive.put("a", "wrong") }
+        archive.now += 61_000
+        try archive.put("b", "right")
+        try archive.flush()
+        try UndoReport(await archive.plan(one)).expectOneRun()
+        let both = try UndoReport(await archive.plan(WritePeriod(since: one.since)))
+        #expect(throws: CommandError.self) { try both.expectOneRun() }
+    }
+
+    @Test(arguments: [Level.three, .four]) func aDeletionThatMayBeAnErasureIsNotTakenBack(level: Level) async throws {
+        let archive = try TestArchive(level: level)
+        let added = try archive.period { try archive.put("a", "wrong") }
+        try archive.put("b", "old")
+        let deleted = try archive.period { try archive.put("b", nil) }
+        try archive.flush()
+        try UndoReport(await archive.plan(added)).checkUnmarkedDeletions()
+        let report = try UndoReport(await archive.plan(deleted))
+        #expect(((try? report.checkUnmarkedDeletions()) != nil) == level.knowsErasures)
     }
 
     @Test func oneWriterIsUndoneEvenAfterItWasDeleted() async throws {

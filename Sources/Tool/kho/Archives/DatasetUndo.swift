@@ -16,7 +16,8 @@ struct DatasetUndo: AsyncParsableCommand {
         commandName: "undo", abstract: "Undo the writes of a period, and keep later ones.",
         discussion: """
             Needs the archive, the backup key and a certificate of the dataset's owner. kho import and kho archive \
-            writes print the log indexes. Without --until, the whole dataset returns to the moment before --since.
+            writes print the log indexes. Without --until, the period lasts until now. If several principals wrote \
+            in it, --by or --all-writers is needed.
 
             Without --since, it lists the runs of writes of the last 24 hours, and asks which one to undo.
 
@@ -32,6 +33,8 @@ struct DatasetUndo: AsyncParsableCommand {
     var until: String?
     @Option(help: ArgumentHelp("Undo only the writes of this principal.", valueName: "AGENCY/SYSTEM"))
     var by: String?
+    @Flag(help: "Undo the writes of all principals.")
+    var allWriters: Bool = false
     @Flag(help: "Show what would change. Write nothing.")
     var dryRun: Bool = false
     @Flag(help: "Continue even if the archive lacks the cluster's later writes.")
@@ -81,24 +84,25 @@ struct DatasetUndo: AsyncParsableCommand {
         scratch.remove()
         let report: UndoReport = .init(plan)
         report.announce()
-        if period == nil { report.warnOfOtherRuns() }
+        if period == nil { try report.expectOneRun() }
+        try report.checkUnmarkedDeletions()
         try report.checkLaterImports(areOverridden: despiteLaterImports)
         if !dryRun, plan.changes > 0 { try confirm(plan.changes) }
         let list: OutputFile? = try rejects.map { try OutputFile($0, isPrivate: true) }
         if let rejects { scratch.remove(onInterruption: OutputFile.part(of: rejects)) }
         // Before the first write, so that an interrupted undo is listed too.
-        if !dryRun, plan.changes > 0 { await report.audit(by: client) }
+        if !dryRun, plan.changes > 0 { try await report.audit(by: client) }
         let outcome: UndoOutcome? = dryRun ? nil : try await send(plan, by: client, report, scratch)
         let left: [UndoReject] = outcome?.rejects ?? plan.rejects
         report.tell(left, file: rejects)
         output.print(report.report(outcome))
         if let list { try UndoReject.write(left, to: list) }
         if let outcome { report.conclude(outcome) }
-        if !left.isEmpty { throw ExitCode(ExitStatus.checkFailed.rawValue) }
     }
 
     /// Nil if a person is to choose a run.
     private func givenPeriod() throws(CommandError) -> WritePeriod? {
+        if allWriters, by != nil || since == nil { throw .usage("--all-writers needs --since, and excludes --by") }
         if let since { return try WritePeriod(since: since, until: until) }
         guard until == nil, Confirmation.isPossible else {
             throw .usage("--since is needed with --until, and without a terminal", remedy: RunChoice.sinceAdvice)
@@ -109,7 +113,11 @@ struct DatasetUndo: AsyncParsableCommand {
     private func request(
         for period: WritePeriod?, from inventory: ArchiveInventory, by client: KhoClient, scratch: String
     ) async throws -> UndoRequest {
-        if let period { return UndoRequest(period, by: by, patience: timeout.duration, trustsArchive: trustArchive) }
+        if let period {
+            var request = UndoRequest(period, by: by, patience: timeout.duration, trustsArchive: trustArchive)
+            request.takesAllWriters = allWriters
+            return request
+        }
         // Refused before anybody is asked.
         _ = try await client.dataset(
             named: dataset, remedy: "for a deleted dataset, kho node extract with --definition")
