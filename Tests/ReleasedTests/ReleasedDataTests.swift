@@ -68,6 +68,9 @@ import Testing
     @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
     func level4ReplacesTheFoldedIndexesOfARelease() throws { try run("twins") }
 
+    @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
+    func level8CorrectsTheKeysOfARelease() throws { try run("keys") }
+
     /// The review that the release has left pending is ended by its `data.commands`.
     @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
     func theArchiveAndTheBackupsOfAReleasePassTheGate() throws { try run("gate") }
