@@ -96,7 +96,7 @@ struct FixedLog {
         let (bytes, none) = (Base64.decode(Array(key.utf8).span) ?? [], [UInt8]())
         return UInt64(truncatingIfNeeded: XXH3.hash(bytes.span.bytes, none.span.bytes))
     }()
-    private static let issuer: Document = [
+    static let issuer: Document = [
         "code": "lgsp", "issuer": "bus", "gateways": ["a/bus"], "consumer": "azp", "require": ["aud": "kho"],
         "maxLifetime": 900,
         "keys": [

@@ -59,6 +59,13 @@ import Testing
                     state: "0e167a86aa5d46939cec7df45d2d0448482c62048e6c42831b9221de8e21a49e",
                     answers: "635d85b8f9615023d7cc5a32ab9491ab809c58816af8a731e14fa2c20640ffe1")
             ),
+            (
+                .seven,
+                .init(
+                    log: "d2cde96774bafce31497d1fe452d909cc6c67c1be989f35b425d0608558991af",
+                    state: "8faab7224597e66379812d34900d71b729d15cd7ddaceaeb9bf7e37014ad94aa",
+                    answers: "635d85b8f9615023d7cc5a32ab9491ab809c58816af8a731e14fa2c20640ffe1")
+            ),
         ]
         for (level, digests) in released {
             let made = try FixedLog.digests(of: FixedLog(count: 10_000, level: level).entries, in: try Fixture().store)
@@ -110,6 +117,34 @@ import Testing
         #expect(try world.catalogue.dataset(code: "joined") != nil)
         let rescan = try world.store.withReadView { view throws(StoreError) in try view.rescan() }
         #expect(rescan?.allSatisfy(\.isSound) == true)
+    }
+
+    @Test func whatLevel7AddedMakesWhatItMade() throws {
+        let made = try digests(of: FixedLogOfLevel7(count: 3_000).entries.prefix(3_000))
+        #expect(made.log == "d3fc08c9f41f4b91a782a6b7b6614f5eaf89e95dae23aed96311e9c847e06105")
+        #expect(made.state == "f4c4c92df8e9edfe294ccf68ec63cad5a806011919164b4d0b35219cc0fdddf8")
+        #expect(made.answers == "43dc3ed60b566a188334190fe4e4fa8439e136c6884a0b36ae143d53c6402143")
+    }
+
+    @Test func theLogOfLevel7UsesWhatThatLevelAdded() throws {
+        let world = try Fixture()
+        let entries = FixedLogOfLevel7(count: 3_000).entries
+        let taken = try zip(entries, world.store.apply(entries)).compactMap { entry, outcome -> Command? in
+            if case .rejected? = outcome { nil } else { try Command(decoding: entry.payload) }
+        }
+        #expect(taken.count { if case .write = $0 { true } else { false } } >= 100)
+        #expect(taken.contains { if case .fence = $0 { true } else { false } })
+        #expect(taken.contains { if case .act(let act, _) = $0 { act.verb == .offer } else { false } })
+        let catalogue = try world.catalogue
+        let states = Set(catalogue.agreements.flatMap(\.memberStates).map(\.state))
+        #expect(states == [.proposed, .approved, .suspended, .revoked])
+        #expect(catalogue.agreements.contains { $0.actions.contains(.add) })
+        #expect(catalogue.agreement(code: "whole")?.wasWhole == true)
+        #expect(catalogue.principals.contains { !$0.identities.isEmpty })
+        #expect(!catalogue.deletedAgencies(after: 0).isEmpty)
+        #expect(catalogue.datasets.contains { $0.keyParts == [FieldID(3)] && $0.keySensitivity == .public })
+        let index = try #require(catalogue.dataset(code: "cards")?.indexes.first)
+        #expect(try world.store.withReadView { view throws(StoreError) in try view.status(of: index) }.isBuilt)
     }
 
     /// The state is hashed every 250 entries, since later entries drop indexes, end pauses and remove changes.
