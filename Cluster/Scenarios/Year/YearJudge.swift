@@ -7,7 +7,7 @@ import Records
 extension Run {
     func runYear(_ year: Scenario.Year) async throws -> Verdict {
         guard release != nil || !year.needsRelease else {
-            throw ScenarioFailure("it needs --release with a folder that has kho and khod of release 0.7.0 (ef35323e)")
+            throw ScenarioFailure("it needs --release with a folder that has kho and khod of release 0.8.0 (edef6791)")
         }
         let (site, began): (YearSite, Int64) = (try YearSite(self), WallClock.now())
         defer { site.stage.tearDown() }
