@@ -45,15 +45,14 @@ extension ProcessTests {
         #expect(try user.run("apply", "-f", file).errors.contains("has no public field"))
 
         let list: CommandResult = try user.run("dataset", "list", "-o", "csv", "--context", "owner")
-        #expect(list.output.contains(",=1+2"))
-        #expect(list.errors.contains("formulas"))
+        #expect(list.output.contains(",'=1+2"))
         #expect(try user.run("dataset", "show", "d", "--context", "owner").output.contains(/ten +string/))
         // A view that may lack fields must not replace the dataset.
         try Files.write(user.run("dataset", "show", "d", "-o", "yaml", "--context", "owner").output, to: file)
         #expect(try user.run("dataset", "apply", "-f", file).status == 65)
 
         try user.expect(user.run("put", "d", "k", "ten=@a", "--context", "owner"))
-        #expect(try user.run("scan", "d", "-o", "csv", "--context", "owner").errors.contains("formulas"))
+        #expect(try user.run("scan", "d", "-o", "csv", "--context", "owner").output.contains("k,@a"))
         #expect(try user.run("scan", "d", "-o", "csv", "--bom", "--context", "owner").output.contains("k,'@a"))
         let search: CommandResult = try user.run("disclosure", "search", "--person", "1", "-o", "json")
         #expect(search.errors.contains("no member person: d"))
