@@ -53,6 +53,22 @@ import Testing
         #expect(try waiting("third").isEmpty)
     }
 
+    @Test mutating func norDoesAnOldFileThatMakesTheDeletedAgreementAgain() throws {
+        try world.act(.revoke, ["code": "first", "members": ["b"]])
+        try world.act(.revoke, ["code": "first"])
+        try world.apply(.agreement, ["code": "first"], .delete)
+        for code: Document in ["first", "second"] { try world.apply(.agreement, Self.agreement(code)) }
+        #expect(try waiting("second") == ["b"])
+    }
+
+    @Test mutating func itWaitsUnderARenewalThatWasApprovedBeforeItsStop() throws {
+        try world.apply(.agreement, Self.agreement("next").completed(by: ["from": "2999-01-01"]))
+        try world.apply(.agreement, Self.agreement("running"))
+        try world.act(.revoke, ["code": "first", "members": ["b"]])
+        #expect(try waiting("next") == ["b"])
+        #expect(try waiting("running").isEmpty)
+    }
+
     @Test func aNodeBelowLevelEightRefusesTheNextAgreement() throws {
         var old = try Province(level: .seven)
         try old.apply(.group, ["code": "g", "members": ["b"]])

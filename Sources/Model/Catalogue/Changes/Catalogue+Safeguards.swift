@@ -14,7 +14,8 @@ extension Catalogue {
         if result.kind == .dataset, let new = dataset(code: result.code), level.correctsRights {
             let before = old.dataset(code: new.code)
             let least = new.leastKeySensitivity
-            if before == nil, new.mayPublishPersons, document["keySensitivity"] ?? .null == .null {
+            let opens = before.map { $0.sharing == .sharedOnRequest && new.keySensitivity == .public } ?? true
+            if opens, new.mayPublishPersons, document["keySensitivity"] ?? .null == .null {
                 throw CatalogueError(
                     path: "keySensitivity",
                     message: "missing; the dataset has personal fields, and its class shows the keys without an "

@@ -166,7 +166,15 @@ extension Catalogue {
         }
         if result.effect == .created, let withdrawal = withdrawals[Withdrawal.name(result.kind, result.code)] {
             withdrawals[withdrawal.name] = nil
-            result.removed.append(withdrawal.key)
+            if result.kind == .agreement, !withdrawal.formerMembers.isEmpty {
+                // Its members stay stopped, under a name that no object can have.
+                var stops = withdrawal
+                stops.code += " \(withdrawal.number)"
+                withdrawals[stops.name] = stops
+                result.alsoStored.append((key: stops.key, value: stops.encoded()))
+            } else {
+                result.removed.append(withdrawal.key)
+            }
         }
         if result.effect != .unchanged { changed(at: index) }
         return result

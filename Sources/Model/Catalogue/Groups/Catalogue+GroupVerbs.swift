@@ -115,6 +115,26 @@ extension Catalogue {
         for code in stoppedMembers(reachedBy: agreement) { agreement[member: code].holds.insert(.waiting) }
     }
 
+    /// Makes members that were just stopped wait in the dataset's other agreements that do not run now, such as next
+    /// year's.
+    mutating func hold(_ codes: [String], besides stopped: Agreement, at time: LogTime) -> [CatalogueResult] {
+        guard level.grantsNothingByOmission else { return [] }
+        let agencies = Set(codes.map(Group.agency))
+        var results: [CatalogueResult] = []
+        for old in agreements(about: stopped.dataset) where old.id != stopped.id && old.state != .revoked {
+            guard old.state == .ended || old.term(at: time) != .current, let group = group(of: old) else { continue }
+            var new = old
+            for code in group.members.map(\.code)
+            where codes.contains(code) || agencies.contains(code) || codes.contains(Group.agency(in: code)) {
+                new[member: code].holds.insert(.waiting)
+            }
+            guard new != old else { continue }
+            put(new)
+            results.append(Self.stored(new, isNew: false, code: new.code))
+        }
+        return results
+    }
+
     /// Names the members that wait under a new agreement. Below level 8 it names those that get it, although another
     /// one on the dataset is stopped for them.
     func notes(onNew agreement: Agreement, at time: LogTime) -> [CatalogueNote] {

@@ -83,8 +83,10 @@ extension Catalogue {
             result.notes = new.pauses.notes(replacing: old.pauses, at: actor.time)
             if command.verb == .approve { result.notes += notes(onApproved: new, replacing: old, members: members) }
             put(new)
-            if let members, command.takesAway { result.notes += notes(onStopped: members, of: new, at: actor.time) }
-            return [result]
+            guard let members, command.takesAway else { return [result] }
+            let others = new == old ? [] : hold(members, besides: new, at: actor.time)
+            result.notes += notes(onStopped: members, of: new, at: actor.time)
+            return [result] + others
         }
     }
 

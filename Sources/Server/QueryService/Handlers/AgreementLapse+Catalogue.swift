@@ -18,7 +18,12 @@ extension AgreementLapse {
     init?(of principal: PrincipalID, in dataset: DatasetID, _ catalogue: Catalogue, at time: LogTime) {
         // An agreement with an agency gives its gateways and administrators nothing.
         guard let principal = catalogue.principal(principal), principal.role == .consumer else { return nil }
-        let all = catalogue.agreements(of: principal, about: dataset).compactMap { AgreementLapse(of: $0, at: time) }
+        let lapsed = catalogue.agreements(of: principal, about: dataset).filter {
+            AgreementLapse(of: $0, at: time) != nil
+        }
+        // A copy is kept or emptied by this answer, so the agreements that have given one come first.
+        let copying = lapsed.filter { $0.actions.contains(.scan) }
+        let all = (copying.isEmpty ? lapsed : copying).compactMap { AgreementLapse(of: $0, at: time) }
         guard let newest = all.last else { return nil }
         self = all.contains(.suspended) ? .suspended : newest
     }

@@ -1,7 +1,9 @@
 import AdminWire
 import Catalogue
 import Console
+import Core
 import KhoClient
+import Records
 
 /// Every object of a cluster's catalogue, as the documents that `kho apply` takes.
 package struct WholeCatalogue: Equatable, Sendable {
@@ -11,7 +13,9 @@ package struct WholeCatalogue: Equatable, Sendable {
     /// A line for each object that none of the changes names.
     package func lines(notNamedBy changes: [ObjectChange]) -> [ChangeLine] {
         let named = Set(changes.map(\.objectName))
-        return objects.filter { !named.contains($0.objectName) }.map {
+        let idle = Set(idleAgreements)
+        let exported = objects.filter { $0.kind != .agreement || !idle.contains($0.code) }
+        return exported.filter { !named.contains($0.objectName) }.map {
             ChangeLine(
                 kind: $0.kind.name, code: $0.code, change: "= \($0.kind.name)", effect: "", detail: "no file names it")
         }
@@ -25,7 +29,10 @@ package struct WholeCatalogue: Equatable, Sendable {
         return objects.filter { object in
             guard object.kind == .agreement, object.document["state"] != "revoked" else { return false }
             let agreement = SeenAgreement(object.document)
-            return agreement.group == nil && agreement.consumerAgency == owners[agreement.dataset]
+            let reachesLimited =
+                object.document["consumerAgency"] != nil
+                && limited.contains { $0.hasPrefix(object.document.text("consumerAgency") + "/") }
+            return agreement.group == nil && agreement.consumerAgency == owners[agreement.dataset] && !reachesLimited
                 && !limited.contains(object.document.text("consumer"))
         }.map(\.code)
     }
@@ -45,11 +52,15 @@ package struct WholeCatalogue: Equatable, Sendable {
 
 extension ObjectChange {
     /// What the `meta` of a cluster's object says is withdrawn, as a file has it.
-    fileprivate var withdrawn: Document? { document["meta"].flatMap(Withdrawn.document(ofMeta:)) }
+    fileprivate var withdrawn: Document? {
+        guard let meta = document["meta"] else { return nil }
+        let end = TimestampText.parse(meta["pause"]?["until"]?.string ?? "")
+        return Withdrawn.document(ofMeta: end ?? .max <= WallClock.now() ? meta.removing("pause") : meta)
+    }
 }
 
 extension [ObjectChange] {
-    /// Leaves out `withdrawn` where a cluster below level 8, which cannot read it, has the same. Such a cluster can
+    /// Leaves out `withdrawn` where a cluster below level 8, which cannot read it, has as much. Such a cluster can
     /// then be compared with its export.
     package mutating func dropWithdrawn(heldBy administration: Administration) async throws(CommandError) {
         guard contains(where: { $0.document[Withdrawn.key] != nil }),
@@ -57,7 +68,13 @@ extension [ObjectChange] {
         else { return }
         let objects = try await WholeCatalogue(administration, withMeta: true).objects
         let held = Dictionary(objects.map { ($0.objectName, $0.withdrawn ?? .null) }) { first, _ in first }
-        for index in indices where self[index].document[Withdrawn.key] == held[self[index].objectName] {
+        for index in indices {
+            guard let own = held[self[index].objectName], let asked = self[index].document[Withdrawn.key]?.members,
+                asked.allSatisfy({ member in
+                    member.value.array?.allSatisfy { own[member.name]?.array?.contains($0) == true }
+                        ?? (own[member.name] == member.value)
+                })
+            else { continue }
             self[index].document = self[index].document.removing(Withdrawn.key)
         }
     }
