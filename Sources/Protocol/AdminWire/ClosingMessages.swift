@@ -6,6 +6,8 @@ package struct ClosedStatus: AdminObject {
     package var index: Int64 = 0
     /// A sentence for each loss.
     package var reasons: [String] = []
+    /// Whether a node has found a lost history in the archive.
+    package var isRewound: Bool = false
 
     package init() {}
 
@@ -13,6 +15,7 @@ package struct ClosedStatus: AdminObject {
         coder.required("since", &since)
         coder.required("index", &index)
         coder.required("reasons", &reasons)
+        coder.flag("rewound", &isRewound)
     }
 }
 

@@ -114,6 +114,13 @@ import Testing
         #expect(try world.catalogue.closedBy.map(\.end) == [LogIndex(40)])
     }
 
+    @Test func eachEndIsKeptOnceForTheRecoveryToRead() throws {
+        for end in [finding(90, at: 5_000), finding(95, at: 6_000), finding(90, at: 5_000)] {
+            try world.apply(.close(end), time: 9_000)
+        }
+        #expect(try world.catalogue.closedBy.map(\.end) == [LogIndex(90), LogIndex(95)])
+    }
+
     @Test func aLossThatTheAdministratorHasNotSeenStays() throws {
         try world.apply(.close(finding(90, at: 5_000)), time: 9_000)
         let seen = world.store.applied.position.index

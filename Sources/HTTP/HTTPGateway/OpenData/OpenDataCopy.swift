@@ -37,12 +37,14 @@ package final class OpenDataSource: Sendable {
         var copy: OpenDataCopy?
         /// The task that fetches the next copy.
         var asking: Task<OpenDataCopy?, Never>?
+        /// Why there is no copy, if the cluster has said so.
+        var refusal: Problem?
         /// The cluster is not asked again before this time.
         var restsUntil = MonotonicTime.now()
     }
 
-    /// Every dataset that everybody sees; nil if the cluster cannot be asked.
-    package typealias Fetch = @Sendable () async -> [DatasetDescription]?
+    /// Every dataset that everybody sees; throws if the cluster cannot be asked, or is closed.
+    package typealias Fetch = @Sendable () async throws -> [DatasetDescription]
 
     let queries: PageQueries
     /// The source of reports; nil where no report is published.
@@ -68,7 +70,7 @@ package final class OpenDataSource: Sendable {
         self.init(bounds: bounds, reports: reports) {
             let deadline = Duration.milliseconds(Limits.webCopyQuestionMilliseconds)
             let consistency = Consistency.stale(maxAgeMilliseconds: UInt32(Limits.webCopyMilliseconds))
-            return try? await caller.client.descriptions(consistency: consistency, deadline: deadline)
+            return try await caller.client.descriptions(consistency: consistency, deadline: deadline)
         }
     }
 
@@ -84,6 +86,7 @@ package final class OpenDataSource: Sendable {
         }
         if let known, asking == nil, isUsable(known) { return known }
         if let new = await asking?.value { return new }
+        if let refusal = state.withLock({ $0.refusal }) { throw refusal }
         if let known, isUsable(known) { return known }
         throw Problem(.unavailable)
     }
@@ -94,10 +97,17 @@ package final class OpenDataSource: Sendable {
 
     private func ask() async -> OpenDataCopy? {
         async let asked = reports == nil ? Publication() : reports?.publication()
-        let datasets = await fetch()
+        var datasets: [DatasetDescription]?
+        var refusal: Problem?
+        do { datasets = try await fetch() } catch KhoError.node(let error) where error.number == WireError.closed.number
+        {
+            refusal = Problem(.node(error), hasToken: false)
+        } catch {}
         let publication = await asked
         return state.withLock { state in
             state.asking = nil
+            state.refusal = refusal
+            if refusal != nil { state.copy = nil }
             guard let datasets else {
                 state.restsUntil = MonotonicTime.now().adding(milliseconds: 1_000)
                 return nil

@@ -45,10 +45,10 @@ package struct Closing: Equatable, Sendable {
         return made
     }
 
-    /// Whether another finding is of the same loss. Log time never runs backwards, so an entry that is older than this
-    /// closing cannot have followed it.
+    /// Whether another finding needs no closing of its own. Log time never runs backwards, so an entry that is older than
+    /// an accepted closing was given up with it. Until then each end counts, since a recovery must read them all.
     func covers(_ other: Closing) -> Bool {
-        cluster == other.cluster && (other.endTime < time || other.end == end && other.endTime == endTime)
+        cluster == other.cluster && (isAccepted && other.endTime < time || other.end == end && other.endTime == endTime)
     }
 
     /// What is lost, for administrators.

@@ -3,6 +3,7 @@ import Catalogue
 import Core
 import Disclosures
 import Store
+import Wire
 
 extension AdminService {
     /// The bytes after which a page of a list ends: a quarter of a frame, and some 50 ms of work.
@@ -91,6 +92,8 @@ extension AdminService {
             guard let dataset = catalogue.dataset(code: code) else {
                 return .failure(Failure(.notFound, path: "dataset", "there is no dataset \(code)\(NearestName.hint(code, among: catalogue.datasets.map(\.code)))"))
             }
+            // The answer would tell whether the record exists.
+            if key != nil, let closing = catalogue.closedBy.first { return .failure(Failure(.closed(since: closing.time))) }
             let whole = try view.explain(principal: principal.id, dataset: dataset.id, key: key)
             line = try Self.line(of: request, about: dataset, by: caller, view)
             guard let action, let whole else { return .success(whole) }

@@ -23,6 +23,9 @@ extension ClosedStatus {
         self.init()
         since = first.time.milliseconds
         index = Int64(clamping: last.index.rawValue)
-        reasons = catalogue.closedBy.map(\.sentence)
+        // The nodes find one lost history with different ends.
+        let latest = catalogue.closedBy.filter { $0.cause == .rewind }.max { $0.endTime < $1.endTime }
+        reasons = catalogue.closedBy.filter { $0.cause != .rewind || $0 == latest }.map(\.sentence)
+        isRewound = latest != nil
     }
 }

@@ -35,6 +35,8 @@ final class ArchiveRounds {
         var noteLostHistory: @Sendable () -> Void = {}
         /// Returns the finding with the closing that covers it. If the state has none, it proposes one and returns nil.
         var close: @Sendable (LostEnd) -> LostEnd? = { _ in nil }
+        /// Whether the cluster's founding has seen this entry of an ancestor, or a closing covers it. Else it proposes one.
+        var isSettled: @Sendable (ClusterID, LogEntry) -> Bool = { _, _ in true }
         /// Makes the source of `logs/`, each time that the folder is opened.
         let lines: @Sendable () -> (any LineSource)?
     }
@@ -77,7 +79,7 @@ final class ArchiveRounds {
         do throws(ArchiveError) { try writeLog(archive.log, isLast: isLast) } catch { fail(error) }
         outcome.isComparing = inputs.committed != nil && archive.log.isComparing
         attempt { () throws(DiskError) in try lines?.archive(to: archive.store, now: WallClock.now(), isLast: isLast) }
-        if let lost = archive.log.lostEnd, let closed = inputs.close(lost) {
+        if let lost = archive.log.lostEnd, let closed = inputs.close(lost), isFormerLossClosed(archive) {
             self.archive = nil
             attempt { () throws(DiskError) in
                 try archive.log.setAside(noting: closed, wall: WallClock.now())
@@ -132,6 +134,12 @@ final class ArchiveRounds {
         outcome.hasMore = true
     }
 
+    /// A node has one note, so the cluster must know of the loss in it before the next one replaces it.
+    private func isFormerLossClosed(_ archive: NodeArchive) -> Bool {
+        guard let noted = try? LostEnd(of: archive.store.series(in: .pieces), in: .store) else { return true }
+        return noted.isAccepted || inputs.close(noted) != nil
+    }
+
     private func compareWithStore(_ archive: NodeArchive) throws(DiskError) {
         guard inputs.committed != nil else { return }
         let applied = inputs.applied()
@@ -142,7 +150,9 @@ final class ArchiveRounds {
             try closed.write(to: archive.store)
         }
         let isAccepted: (LostEnd) -> Bool = { [inputs] in inputs.close($0)?.isAccepted == true }
-        let finding = try FetchedPieces(archive.store).finding(applied: applied, isAccepted: isAccepted) { index in
+        let fetched = FetchedPieces(archive.store)
+        let finding = try fetched.finding(applied: applied, isAccepted: isAccepted, isSettled: inputs.isSettled) {
+            index in
             pull(CommittedRequest(after: index, written: archive.log.request().written))
         }
         if let finding { fail(finding) }

@@ -32,14 +32,22 @@ extension ReplicaStack {
         if configuration.role == .storage { inputs.committed = { replica.committed($0, $1) } }
         inputs.expiryTime = { jumps.expiryTime }
         inputs.noteLostHistory = { gaps.noteLostHistory() }
-        inputs.close = { close(for: $0, store, replica) }
+        inputs.close = { close(for: $0, of: store.cluster, store, replica) }
+        inputs.isSettled = { cluster, last in
+            guard store.level.knowsClosings, let known = descent(of: store)?[cluster], known.inherited > LogIndex(0)
+            else { return true }
+            let end = LostEnd(index: last.index, time: last.time, in: .store)
+            return last.index <= known.seen || close(for: end, of: cluster, store, replica) != nil
+        }
         return ArchiveLane(inputs)
     }
 
     /// See `ArchiveRounds.Inputs.close`. A proposal that is lost is made again, and one that is repeated does nothing.
-    private static func close(for lost: LostEnd, _ store: StateStore, _ replica: Replica) -> LostEnd? {
+    private static func close(for lost: LostEnd, of cluster: ClusterID, _ store: StateStore, _ replica: Replica)
+        -> LostEnd?
+    {
         guard store.level.knowsClosings, let catalogue = catalogue(of: store) else { return nil }
-        let finding = Closing(.rewind, of: store.cluster, end: lost.index, at: lost.time ?? .zero)
+        let finding = Closing(.rewind, of: cluster, end: lost.index, at: lost.time ?? .zero)
         guard let known = catalogue.closing(covering: finding) else {
             replica.propose(Command.close(finding).encoded()) { _ in }
             return nil
@@ -50,6 +58,10 @@ extension ReplicaStack {
     /// Nil if the state is damaged.
     private static func catalogue(of store: StateStore) -> Catalogue? {
         store.damage == nil ? try? store.withReadView { view throws(StoreError) in view.catalogue } : nil
+    }
+
+    private static func descent(of store: StateStore) -> Descent? {
+        try? store.withReadView { view throws(StoreError) in try view.descent() }
     }
 
     /// Whether the node raises the alarm `CLOSED`.

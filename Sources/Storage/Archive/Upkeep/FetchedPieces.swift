@@ -16,11 +16,12 @@ package struct FetchedPieces {
     ///
     /// - Parameters:
     ///   - applied: the index and the time of the node's state.
-    ///   - committed: returns the committed entries after an index; nil if that is not committed yet.
     ///   - isAccepted: whether the cluster has accepted the loss of a history that ends so.
+    ///   - isSettled: whether the cluster has taken this last entry of another cluster into account.
+    ///   - committed: returns the committed entries after an index; nil if that is not committed yet.
     package func finding(
         applied: (index: LogIndex, time: LogTime), isAccepted: (LostEnd) -> Bool = { _ in false },
-        committed: (LogIndex) -> CommittedItems?
+        isSettled: (ClusterID, LogEntry) -> Bool = { _, _ in true }, committed: (LogIndex) -> CommittedItems?
     ) throws(DiskError) -> ArchiveError? {
         if let known = try LostEnd(of: store.series(in: .pieces), in: .store), !known.isAccepted {
             return .rewound(known.index)
@@ -31,7 +32,10 @@ package struct FetchedPieces {
             }
             // A cluster that was recovered has a new id.
             if cluster == store.origin.cluster, lacksKey(of: piece) { return .unknownKey(path: folder.path(of: piece)) }
-            if cluster == store.origin.cluster, let last = entries(of: piece, in: folder).last {
+            let last = entries(of: piece, in: folder).last
+            if let last, cluster != store.origin.cluster {
+                guard isSettled(cluster, last) else { continue }
+            } else if let last {
                 // Time never runs backwards.
                 var isLost = applied.index <= last.index && applied.time > last.time
                 if !isLost {

@@ -166,13 +166,14 @@ package struct GateAccount: Sendable {
         if let point { seen.append(Descent.Relative(cluster.id, seen: point.index, at: point.time)) }
     }
 
-    /// Whether it has read all that a closed cluster has lost, so that the gate repeats it.
+    /// Whether it has read all that a closed cluster has lost, so that the gate repeats it. What a gap has hidden may
+    /// be of any cluster, so only an administrator settles that.
     package func repairs(_ closing: Closing) -> Bool {
         let end = LostEnd(index: closing.end, time: closing.endTime == .zero ? nil : closing.endTime)
-        return gaps.isEmpty
+        return gaps.isEmpty && closing.cause != .gap
             && lines.contains { line in
                 guard line.id == closing.cluster, line.lastInPieces >= end.index else { return false }
-                return closing.cause != .rewind || line.hasPiece(endingWith: end)
+                return closing.cause != .rewind || line.hasEntry(end)
             }
     }
 
@@ -191,6 +192,15 @@ extension Branch.Source {
 }
 
 extension ArchivedCluster {
+    /// Whether a sound piece of any node has that entry.
+    fileprivate func hasEntry(_ end: LostEnd) -> Bool {
+        guard let time = end.time else { return true }
+        return pieces.contains { piece in
+            piece.first <= end.index && end.index <= piece.last
+                && (try? read(piece))?.entries.contains { $0.index == end.index && $0.time == time } == true
+        }
+    }
+
     /// Whether a sound piece ends with the entry that a node has noted.
     fileprivate func hasPiece(endingWith end: LostEnd) -> Bool {
         guard let time = end.time else { return true }

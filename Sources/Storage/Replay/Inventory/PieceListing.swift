@@ -24,9 +24,13 @@ struct PieceListing {
             let days = try Self.names(in: "\(folder)/\(series)").filter { !skipped.contains("\(series)/\($0)") }
             let own: [ArchivedPiece] = try Self.pieces(of: node, in: days.map { "\(folder)/\(series)/\($0)" })
             let noted = ArchiveFolder(folder).series(of: node, cluster: cluster, in: .pieces)
-            if let lost = try LostEnd(of: noted), let last = own.last, last.last <= lost.index {
+            let lasting = try LostEnd(of: noted, in: .store)
+            // A far store keeps the first note after the node has set those pieces aside.
+            if let lost = try LostEnd(of: noted), let last = own.last, last.last <= lost.index,
+                lasting?.closedAt == nil || lasting?.index != lost.index
+            {
                 fork = .noted(node: node, lost)
-            } else if let lost = try LostEnd(of: noted, in: .store), fork?.lostEnd?.precedes(lost) != false {
+            } else if let lost = lasting, fork?.lostEnd?.precedes(lost) != false {
                 fork = .noted(node: node, lost)
             }
             for (place, piece) in own.enumerated() {

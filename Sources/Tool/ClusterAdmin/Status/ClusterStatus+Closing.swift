@@ -14,6 +14,11 @@ extension ClusterStatus {
         nodes.compactMap(\.replica).max { $0.appliedIndex < $1.appliedIndex }?.closed
     }
 
+    /// Whether a node has found that the machines were put back to snapshots, and that loss is not accepted.
+    package var hasLostHistory: Bool {
+        closed?.isRewound == true || nodes.contains { $0.replica?.archive?.hasLostHistory == true }
+    }
+
     /// Nil if the cluster is open.
     var closing: Check? {
         closed.map { closed in

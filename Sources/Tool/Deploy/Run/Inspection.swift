@@ -53,7 +53,7 @@ struct Inspection {
     var isArchived: Bool { own.contains { $0.report.has("enabled", "kho-archive") } }
 
     /// Whether a node has found that the machines were put back to snapshots.
-    var hasLostHistory: Bool { status?.nodes.contains { $0.replica?.archive?.hasLostHistory == true } == true }
+    var hasLostHistory: Bool { status?.hasLostHistory == true }
 
     /// Whether certificates may change to the newest CA: every member trusts it, and the clients have had their turn.
     var changesAuthority: Bool {

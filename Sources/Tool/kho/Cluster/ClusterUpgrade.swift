@@ -60,6 +60,9 @@ extension ClusterCommand {
             if level < Level.eight.rawValue, next >= Level.eight.rawValue {
                 let datasets = try await administration.list(ListRequest(kind: ObjectKind.dataset.name))
                 datasets.compactMap(Self.note(onKeysOf:)).forEach(StandardStreams.note)
+                if status.hasLostHistory {
+                    StandardStreams.note("level 8 closes this cluster, which has lost a history: see kho cluster open")
+                }
             }
             // A migration must not give checksums to a state that is wrong already.
             let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
