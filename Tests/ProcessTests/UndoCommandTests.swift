@@ -204,7 +204,7 @@ import Testing
         try kho("put people k1000 so=s1000 name=lost --context owner")
         try restart(after: #"cp -a "$0.copy/." "$0""#)
         var health = ""
-        try await wait(for: "the closing", seconds: 30, saying: { health }) {
+        try await until("the cluster is closed", saying: { health }) {
             health = try user.run("cluster", "health").output
             return health.contains("the cluster is closed")
         }

@@ -9,9 +9,9 @@ enum Ending {
     static func end(with error: any Error) -> Never {
         let (output, errors, status) = ending(of: error)
         if !output.isEmpty { StandardStreams.write(output + "\n") }
-        CommandResult.tell()
+        CommandDoubts.tell()
         if !errors.isEmpty { StandardStreams.writeError(asItIs: errors + "\n") }
-        exit(CommandResult.status(status))
+        exit(CommandDoubts.status(status))
     }
 
     /// What is printed to the standard output and to the standard error, and the status. `words`: the command line that the error is of.

@@ -88,7 +88,7 @@ enum Main {
             } else {
                 try command.run()
             }
-            if !CommandResult.completeness.isComplete { throw ExitCode(ExitStatus.checkFailed.rawValue) }
+            if !CommandDoubts.completeness.isComplete { throw ExitCode(ExitStatus.checkFailed.rawValue) }
         } catch {
             Ending.end(with: error)
         }

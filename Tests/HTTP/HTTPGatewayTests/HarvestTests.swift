@@ -20,7 +20,10 @@ import Testing
         let client = try KhoClient(endpoints: ["127.0.0.1:1"], tls: tls)
         return WebService(
             url: "https://data.example.vn" + path, callers: Callers(client: client, header: nil), tokenHeader: nil,
-            openData: OpenDataSource { datasets })
+            openData: OpenDataSource {
+                guard let datasets else { throw Problem(.unavailable) }
+                return datasets
+            })
     }
 
     private func ask(_ service: WebService, _ path: String) async throws -> (response: WebResponse, text: String) {

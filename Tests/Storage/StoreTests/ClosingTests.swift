@@ -74,8 +74,8 @@ import Testing
         #expect(try world.keys("houses") == [])
     }
 
-    @Test(arguments: [
-        (ObjectKind.agreement, ["code": "letter", "fields": ["name"]] as Document, true),
+    private static let changes: [(kind: ObjectKind, document: Document, narrows: Bool)] = [
+        (.agreement, ["code": "letter", "fields": ["name"]], true),
         (.agreement, ["code": "letter", "recordsADay": 5], true),
         (.agreement, ["code": "letter", "where": "district = '219'"], true),
         (.principal, ["code": "sys", "agency": "b", "active": false], true),
@@ -87,8 +87,10 @@ import Testing
         (.principal, ["code": "new", "agency": "a"], false),
         (.dataset, ["code": "houses", "owner": "b"], false),
         (.agency, ["code": "c"], false),
-    ])
-    func theCatalogueOnlyNarrows(_ kind: ObjectKind, _ document: Document, _ narrows: Bool) throws {
+    ]
+
+    @Test(arguments: 0..<12) func theCatalogueOnlyNarrows(_ number: Int) throws {
+        let (kind, document, narrows) = Self.changes[number]
         try world.apply(.close(finding(90, at: 5_000)))
         #expect(isTaken(try world.change(kind, document)) == narrows)
         try open()

@@ -62,7 +62,7 @@ package struct DisclosurePages {
     ///
     /// - Parameter more: further members of JSON and YAML.
     package mutating func end(gaps: [LogGap], more: [Document.Member] = []) -> String {
-        let whole: Completeness = CommandResult.add(gaps.completeness)
+        let whole: Completeness = CommandDoubts.add(gaps.completeness)
         let members: [Document.Member] = whole.members + gaps.members + more
         switch format {
         case .table:

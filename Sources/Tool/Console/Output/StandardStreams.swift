@@ -18,7 +18,7 @@ package enum StandardStreams {
     package static func warn(_ message: Message) { tell("kho: warning: \(message)") }
     /// Writes such a line after `kho: incomplete: `, and adds the reason to the command's result.
     package static func doubt(_ reason: Message) {
-        CommandResult.add(Completeness([reason], causes: []))
+        CommandDoubts.add(Completeness([reason], causes: []))
         tell("kho: incomplete: \(reason)")
     }
     /// Writes a question after `kho: `. The answer is typed in the same line.
@@ -47,7 +47,7 @@ package enum StandardStreams {
 
     /// Ends the process as after a write to this descriptor that failed with this `errno`.
     package static func end(_ descriptor: Int32, _ code: Int32) -> Never {
-        if code == EPIPE { exit(CommandResult.status(ExitStatus.success.rawValue)) }
+        if code == EPIPE { exit(CommandDoubts.status(ExitStatus.success.rawValue)) }
         // Nothing can be said where errors go nowhere either.
         if descriptor != STDERR_FILENO {
             let reason = FileError(operation: "write", path: "", code: code).reason

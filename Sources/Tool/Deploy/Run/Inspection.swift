@@ -248,7 +248,7 @@ struct Inspection {
             if issuerChanges.contains(where: { !$0.effect.isEmpty }) {
                 let line: String = registrations.removeLast().command
                 let reason: Message = "the issuer would accept more tokens, so it stays as it is; to change it: \(line)"
-                if !CommandResult.completeness.reasons.contains(reason) { StandardStreams.doubt(reason) }
+                if !CommandDoubts.completeness.reasons.contains(reason) { StandardStreams.doubt(reason) }
                 issuerChanges = []
             }
         }

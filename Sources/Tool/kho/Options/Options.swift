@@ -27,7 +27,7 @@ struct OutputOptions: ParsableArguments {
     /// Prints the answer with every doubt that has arisen, so a command knows its doubts before it prints.
     func print(_ report: Report, as dialect: CSVDialect) {
         var report: Report = report
-        let whole: Completeness = CommandResult.add(report.completeness ?? Completeness())
+        let whole: Completeness = CommandDoubts.add(report.completeness ?? Completeness())
         if report.completeness != nil || !whole.isComplete { report.completeness = whole }
         let lines: String = output == .table ? whole.lines(on: .current()) : ""
         guard output == .csv else { return StandardStreams.write(report.rendered(output, on: .current()) + lines) }

@@ -49,7 +49,7 @@ struct ReportOutput {
 
     /// Writes the file, or else prints the tables. `-o json`, `yaml` and `csv` print `data`, with or without a file.
     func write(_ document: ReportDocument, data: Report) throws(CommandError) {
-        var document: ReportDocument = document.lacking(CommandResult.add(document.completeness))
+        var document: ReportDocument = document.lacking(CommandDoubts.add(document.completeness))
         var data: Report = data
         data.completeness = document.completeness
         document.notes = selections + document.notes

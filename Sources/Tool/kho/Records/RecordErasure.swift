@@ -85,7 +85,7 @@ struct RecordErasure {
     private func deliver(_ answer: ErasureAnswer, to output: ReportOutput) throws(CommandError) {
         var isWritten: Bool = false
         defer {
-            if !command.dryRun, !isWritten || !CommandResult.completeness.isComplete {
+            if !command.dryRun, !isWritten || !CommandDoubts.completeness.isComplete {
                 StandardStreams.note("this key is erased; repeat the command with --if absent for a new answer")
             }
         }

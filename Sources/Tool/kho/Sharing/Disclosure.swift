@@ -159,7 +159,7 @@ struct DisclosureCommand: ParsableCommand {
             let copy = try files.map(DisclosureCommand.folder)
             let logs = try await nodes.logs()
             let (unmarked, known): ([Message], [KnownGap]) = await logs.markNow()
-            if copy == nil { CommandResult.add(Completeness(unmarked)) }
+            if copy == nil { CommandDoubts.add(Completeness(unmarked)) }
             var rows: [Document] = []
             var (gaps, isRecordable): ([LogGap], Bool) = ([], false)
             if let copy {

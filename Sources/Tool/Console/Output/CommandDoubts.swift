@@ -3,7 +3,7 @@ import Reports
 import Synchronization
 
 /// What is known against the result of the one command that this process runs. `StandardStreams.doubt` adds to it.
-package enum CommandResult {
+package enum CommandDoubts {
     private static let state: Mutex<Completeness> = Mutex(Completeness())
 
     /// A command that ends with an incomplete result exits with `ExitStatus.checkFailed`.
