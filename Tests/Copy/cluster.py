@@ -55,7 +55,7 @@ class Cluster(LocalCluster):
         return True
 
     def apply(self, *objects: dict) -> None:
-        self.kho("apply -f -", "".join(f"---\n{json.dumps(each)}\n" for each in objects))
+        self.kho("apply --yes -f -", "".join(f"---\n{json.dumps(each)}\n" for each in objects))
 
     def connect(self, name: str) -> Client:
         files = self.folder / "certificates"

@@ -103,7 +103,8 @@ extension ProcessTests {
         #expect(commands.count == 4)
         try site.small.cluster.start("n1")
         for command in commands {
-            try await site.small.succeed(command.split(separator: " ").dropFirst().map { String($0) })
+            let consent: [String] = command.hasPrefix("kho apply") ? ["--yes"] : []
+            try await site.small.succeed(command.split(separator: " ").dropFirst().map { String($0) } + consent)
         }
         let shown: String = try await site.small.succeed(["dataset", "show", "houses", "-o", "yaml"])
         #expect(!shown.contains("personal"))
@@ -184,7 +185,7 @@ extension ProcessTests {
             ])
         FileAccess.removeTree(site.data)
         truncate(piece, off_t(try FileAccess.bytes(piece).count - 1))
-        for (words, warning) in [(site.restore, "knows nothing after"), (site.extract + ["houses"], "known through")] {
+        for (words, warning) in [(site.restore, "repeat any erasure"), (site.extract + ["houses"], "known through")] {
             try site.expect(2, words + ["--at", "35"], says: piece, "--force")
             try site.expect(0, words.map { $0 == site.archive.folder ? backup : $0 }, says: warning)
         }
@@ -274,7 +275,7 @@ extension ProcessTests {
         // The lost history lacks a piece, which is earlier than the end of the data.
         try lost.fill(through: 55)
         try lost.piece(55...55)
-        try site.expect(0, site.restore + ["--force"], says: "does not show since when")
+        try site.expect(0, site.restore + ["--force"], says: "the cluster is closed")
     }
 
     @Test func aFaultOfAnArchiveIsNamedAndChangesNothing() async throws {

@@ -92,6 +92,7 @@ extension ProcessTests {
         _ = try await ruins.succeed(["member", "promote", "n2"])
         _ = try await ruins.succeed(["member", "add", "--learner", ruins.address("n3")])
         _ = try await ruins.succeed(["cluster", "verify", "--timeout", "20s"])
+        _ = try await ruins.succeed(["cluster", "open", "--accept-loss"])
         // Who saw a part sees that part.
         for identity in [DemoCatalogue.publisher.identity, DemoCatalogue.statistics.identity] {
             let old = try await world.succeed(["get", DemoCatalogue.households, "kept-1", "-o", "csv"], as: identity)

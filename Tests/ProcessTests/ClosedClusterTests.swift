@@ -86,7 +86,7 @@ extension ProcessTests {
         try await backUp()
         try await small.succeed(["cluster", "health"])
         try await small.succeed(["archive", "list", small.folder + "/near", "--key", small.folder + "/backup.key"])
-        #expect(try await small.succeed(["audit", "-o", "csv"]).contains("put back to a snapshot"))
+        #expect(try cluster.run(["audit", "-o", "csv"]).output.contains("put back to a snapshot"))
 
         try await rewind()
         halt()

@@ -165,6 +165,7 @@ extension ProcessTests {
         #expect(excused.errors.contains("\(query.name): no node answers") && !excused.errors.contains("n2:"))
         _ = try await succeed("member", "add", "--learner", query.adminAddress)
         try await wait(for: "the missing mark", seconds: 40, saying: { "" }) { try await counted() == "so/app,4,5,0,0" }
+        _ = try await succeed("cluster", "open", "--accept-loss")
         _ = try await succeed("export", "dan", as: "app")
         #expect(try await counted().hasSuffix(",0,1"), "an export is a download")
 

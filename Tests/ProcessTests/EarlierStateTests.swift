@@ -43,19 +43,55 @@ import Testing
         #expect(try !user.run("cluster", "health").output.contains("DISCLOSURES"))
     }
 
-    @Test func aRecoveryWarnsOfThePeriodInWhichNothingWasArchived() async throws {
+    @Test func aRecoveryReadsBothLostHistories() async throws {
         let putBack = #"for n in n1 q1; do rm -r "$0/$n"; cp -a "$0.copy/$n" "$0/$n"; done"#
         try user.expect(user.start())
         _ = try restart(after: #"cp -a "$0" "$0.copy""#)
         for key in 1...20 { try user.expect(user.run("put", "shops", "K\(key)", "owner=An")) }
         for _ in 1...2 {
             _ = try restart(after: putBack)
-            try await until("the alarm begins") { try user.run("cluster", "health").output.contains("lost history") }
+            try await until("it is closed") { try user.run("cluster", "health").output.contains("is closed") }
         }
         try user.expect(user.run("stop", user.path))
         let recovery = try user.expect(
             user.run("node", "recover", "--config", user.path + "/n1.toml", "--cluster", "local"))
-        #expect(recovery.errors.contains("n1 has archived no writes since the cluster was put back"))
+        #expect(recovery.errors.ranges(of: "has another history").count == 2)
+        #expect(!recovery.errors.contains("is closed"))
+    }
+
+    @Test func theDataFromBeforeARestorationIsClosed() async throws {
+        try user.expect(user.start())
+        try user.expect(user.run("stop", user.path))
+        let nodes = [user.path + "/n1/data", user.path + "/q1/data"]
+        for data in nodes { try #require(rename(data, data + ".old") == 0) }
+        let key = ["--backup-key", user.path + "/backup.key", "--config", user.path + "/n1.toml"]
+        try user.expect(user.run(["node", "restore", user.path + "/archive"] + key))
+        try user.expect(user.start())
+        try user.expect(user.run("put", "shops", "K1", "owner=An"))
+        _ = try restart(after: #"for n in n1 q1; do rm -r "$0/$n/data"; mv "$0/$n/data.old" "$0/$n/data"; done"#)
+        try await until("it is closed") { try user.run("cluster", "health").output.contains("is closed") }
+        #expect(try restart(after: "true").contains("the cluster is closed"))
+        try user.expect(user.run("cluster", "open", "--accept-loss"))
+        #expect(try !restart(after: "true").contains("the cluster is closed"))
+    }
+
+    @Test func theArchiveOfAClosedClusterProvesNothing() throws {
+        try user.expect(user.start())
+        try user.expect(user.run("put", "shops", "K1", "owner=An"))
+        let (folder, key) = (user.home.path + "/backups", ["--backup-key", user.path + "/backup.key"])
+        try Files.makeFolder(folder)
+        try user.expect(user.run("node", "backup", "n1", folder + "/b.kho"))
+        for lost in [#""$0/archive""#, ""] {
+            try user.expect(user.run("stop", user.path))
+            try user.expect(ChildProcess.run("/bin/sh", ["-ec", #"rm -r "$0"/[nq]1/data "# + lost, user.path]))
+            try user.expect(user.run(["node", "restore", folder + "/b.kho", "--config", user.path + "/n1.toml"] + key))
+            #expect(try user.expect(user.start()).errors.contains("the cluster is closed"))
+        }
+        let archive = user.path + "/archive"
+        for source in [[folder], [folder + "/b.kho", "--archive", archive], [archive]] {
+            let refusal = try user.run(["node", "extract", "--dataset", "shops"] + source + key)
+            #expect(refusal.status == 2 && refusal.output.isEmpty, "\(source): \(refusal.errors)")
+        }
     }
 
     @Test func aRecoveryNamesTheAuditFilesThatItLeavesBehind() throws {
@@ -69,7 +105,7 @@ import Testing
                 "--context", "owner"))
         try user.expect(user.run("stop", user.path))
         let recovery = try user.run("node", "recover", "--config", user.path + "/n1.toml", "--cluster", "local")
-        #expect(["erased since come back", "in force again"].allSatisfy(recovery.errors.contains))
+        #expect(recovery.status == 0 && !recovery.errors.contains("is closed"))
         #expect(recovery.errors.contains("keep the audit files of q1:"))
         try #require(rename(data, data + ".old") == 0)
         try user.expect(user.start())

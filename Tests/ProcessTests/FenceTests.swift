@@ -108,7 +108,7 @@ extension ProcessTests {
         try await sites.until("cluster unfence --yes", at: "n1")
         try sites.start("n2")
         try await sites.until("cluster health", at: "n2", status: 2, says: "run kho cluster fence \(old)")
-        try await sites.until("agency list", at: "n1")
+        try await sites.until("agency list", at: "n1", status: 2, says: "answer as different clusters")
         try await wait(for: "the client port", seconds: 30) {
             try sites.kho("get d k", at: "n1", clients: ["n4"]).status != 69
         }
@@ -150,7 +150,7 @@ extension ProcessTests {
 
         for name in ["n2", "n3"] { #expect(try sites.ledger(name).fences.isEmpty) }
         for name in ["n1", "n4"] { #expect(try sites.ledger(name).isEmpty) }
-        try await sites.until("agency list", at: "n4")
+        try await sites.until("agency list", at: "n4", status: 2, says: "answer as different clusters")
 
         // An administrator's word stops the old nodes, although they call no node of that cluster.
         let old = try #require(try sites.ledger("n3").predecessors.first).cluster

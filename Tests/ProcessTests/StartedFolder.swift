@@ -49,7 +49,9 @@ final class StartedFolder {
         FirstFiles(host: FirstFiles.usualHost, port: port).addresses.allSatisfy { !Ports.isOpen($0) }
     }
 
-    func run(_ words: String...) throws -> CommandResult {
+    func run(_ words: String...) throws -> CommandResult { try run(words) }
+
+    func run(_ words: [String]) throws -> CommandResult {
         defer { UntranslatedSentences(in: home.path).check() }
         return try ChildProcess.run(programs + "/kho", words, environment: environment)
     }

@@ -20,7 +20,8 @@ import Testing
         for change in DeclaredChange.all {
             let changelog = try Files.text(ReleasedData.folder + "/../../CHANGELOG.md")
             #expect(changelog.replacing(/\s+/, with: " ").contains(change.changelog), "\(change)")
-            #expect(!change.changelog.isEmpty && (change.status != nil || !change.differences.isEmpty), "\(change)")
+            let changes = change.step != nil || change.status != nil || !change.differences.isEmpty
+            #expect(!change.changelog.isEmpty && changes, "\(change)")
             for release in change.releases {
                 let commands = try ReleasedData.all.filter { $0.release == release }.map { try $0.commands() }
                 #expect(commands.flatMap { $0.both + $0.opened }.count { $0.file == change.file } == 1, "\(change)")
@@ -44,9 +45,11 @@ import Testing
         let scratch = try TemporaryFolder(prefix: "kho-released")
         defer { scratch.remove() }
         let path = "\(ReleasedData.folder)/\(data.name)"
+        let upgraded = scratch.path + "/upgraded.commands"
+        try Files.write(DeclaredChange.upgraded(try Files.text(path + ".commands"), of: data.release), to: upgraded)
         let result = try ChildProcess.run(
             ReleasedData.folder + "/replay",
-            [try BuiltPrograms.folder, path + ".tar.xz", path + ".commands", scratch.path],
+            [try BuiltPrograms.folder, path + ".tar.xz", upgraded, scratch.path],
             timeoutMilliseconds: 540_000)
         try #require(result.status == 0, "\(result.output.suffix(4_000))\(result.errors.suffix(2_000))")
 

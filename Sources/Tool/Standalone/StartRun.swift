@@ -219,6 +219,10 @@ final class StartRun {
                 "\(kho) scan \(name)\(contexts.ownerOption)",
             ]
         }
+        if let closed = try await supervisor.watching({ [cluster] in await cluster.closed() }) {
+            StandardStreams.warn(closed.headline)
+            commands = ["\(kho) cluster open\(contexts.adminOption)"]
+        }
         let stop = Message.verbatim(Message("\(kho) stop \(shell: folder.path)").description)
         var lines: [Message] = [
             "Kho is ready. Its data is in \(folder.path)", "Pages of open data: \(layout.url)",

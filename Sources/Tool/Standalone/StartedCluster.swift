@@ -106,6 +106,9 @@ struct StartedCluster: Sendable {
     /// What the storage node says of its archive.
     func archive() async -> ArchiveStatus? { (try? await ask(layout.admin[0], .nodeStatus))?.replica?.archive }
 
+    /// Nil if the cluster is open, or the storage node does not say.
+    func closed() async -> ClosedStatus? { (try? await ask(layout.admin[0], .nodeStatus))?.replica?.closed }
+
     /// The size of the storage node's state; 0 if the node does not say.
     func stateBytes() async -> Int {
         Int((try? await ask(layout.admin[0], .nodeStatus))?.replica?.space?.stateBytes ?? 0)

@@ -88,8 +88,9 @@ import Testing
         ]
         for path in paths {
             let answer = try await province.fetch("/v1/" + path, as: token)
-            #expect(
-                try answer.status == 200 && found(Self.values + ["unlisted"], in: text(answer.body)) == [], "\(path)")
+            // The month has not ended.
+            #expect(answer.status == (path.hasPrefix("usage") ? 203 : 200), "\(path)")
+            #expect(try found(Self.values + ["unlisted"], in: text(answer.body)) == [], "\(path)")
         }
     }
 

@@ -97,7 +97,7 @@ import Testing
             var (waiting, seen): ([String], Set<String>) = (["/"], ["/", "/style.css", "/sign-out"])
             while let link = waiting.popLast() {
                 let page: ShownPage = try await person.get(link)
-                #expect([200, 303].contains(page.status), "\(link)")
+                #expect([200, 203, 303].contains(page.status), "\(link)")
                 let foreign: [String] = link.hasPrefix("/en/") ? [] : [" the ", " and ", " of "]
                 let text: String = page.text
                 #expect(

@@ -124,7 +124,8 @@ struct AdminSamples {
             let agreed: Document = ["changes": [change.with(["consent": ["r"], "yes": true])], "policyIndex": 8]
             return .init(
                 .catalogueChange, [["changes": [change]], ["changes": [change], "dryRun": true], agreed], answer,
-                answer.without("index"), answer.with(["objects": [changed.with(["risks": ["r"]])], "policyIndex": 9]))
+                answer.without("index"),
+                answer.setting(["objects"], to: [changed.with(["risks": ["r"]])]).with(["policyIndex": 9]))
         case .stewardship:
             return .init(.stewardship, [["method": "dataset.review", "document": ["code": "d"]]], changed)
         case .accessExplain:

@@ -63,6 +63,12 @@ struct ConfigurationKey {
             node makes no backups.
             """),
         Self(
+            "backup.required", .value("true"),
+            """
+            Whether health fails while the cluster has records and no backup. `false` on one node is enough, as for a \
+            test cluster.
+            """),
+        Self(
             "disclosures.folder",
             .described(
                 "beside the data directory: `disclosures` if that is named `data`, otherwise its name and `-disclosures`"

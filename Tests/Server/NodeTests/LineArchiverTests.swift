@@ -181,6 +181,7 @@ import Testing
                 lines: Array(text.utf8), of: Self.file(1).name, offset: 0, day: LocalDay(at: now), origin: store.origin)
             try store.write(piece)
             rename(store.folder.path(of: piece.path), store.folder.path(of: piece.path) + suffix)
+            unlink(store.folder.outbox.path(of: piece.path))
         }
         #expect(try turn().map { Set($0.split(separator: "\n")) } == [["lost", "present"]])
     }

@@ -44,6 +44,7 @@ import Testing
             level = "debug"
             [backup]
             key = "b"
+            required = false
             [storage]
             map_size = "1 TiB"
             segment_size = "32 MiB"
@@ -80,8 +81,8 @@ import Testing
             checkpointMilliseconds: 500, snapshotBytesPerSecond: 16 << 20, connections: 50, busyPollMicroseconds: 20,
             clientLoops: 3))
         #expect([node.tickMilliseconds, node.electionTicks, node.heartbeatTicks] == [5, 20, 4])
-        #expect(node.backupKey == "b")
-        #expect(NodeConfiguration.keys.count == 41)
+        #expect(node.backupKey == "b" && !node.requiresBackup)
+        #expect(NodeConfiguration.keys.count == 42)
         #expect(node.requiresVolumes)
         #expect(node.rewriteDays == 0)
         #expect(node.disclosures == .init(folder: "/log/disclosures", keepDays: 800))

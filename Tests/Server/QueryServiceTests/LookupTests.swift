@@ -27,8 +27,7 @@ import Wire
     private func transcript(seed: UInt64, padding: Int) async throws -> Transcript {
         let clock = TestClock()
         let indexes: [[String]] = [["owner", "district"], ["district", "capital"]]
-        // Without shares: a wait for one begins a new line, at a record that depends on timing.
-        let world = try await World.indexed(indexes, houses: 90, level: .seven) {
+        let world = try await World.indexed(indexes, houses: 90) {
             clock.set(&$0)
             // No batch ends by time, and those of a few rows end by their bytes.
             ($0.stepMilliseconds, $0.batchBytes) = (.infinity, 600)
@@ -65,6 +64,12 @@ import Wire
         for var line in try world.lines() {
             (line.time, line.id, line.index) = (0, 0, 0)
             line.selection = line.selection.map { .init($0.name, $0.value.filter { $0 != " " }) }
+            // A wait for a share of the limit begins a new line, at a record that depends on timing.
+            if let last = result.lines.last, last.caseNumber == line.caseNumber, last.event == line.event {
+                line.keys = TextList(last.keys.texts + line.keys.texts)
+                line.persons = TextList(last.persons.texts + line.persons.texts)
+                result.lines.removeLast()
+            }
             result.lines.append(line)
         }
         result.prepared = await prepared(in: world)

@@ -26,7 +26,8 @@ import Wire
             } while !token.isEmpty
             #expect(pages == expected, "\(order)")
         }
-        #expect(try await Asker(world, as: "tax").page(order: "capital DESC").numbers == [9, 6, 3, 0])
+        let partly: [Int] = try await Asker(world, as: "tax").page(order: "capital DESC").numbers
+        #expect(partly.prefix(4) == [9, 6, 3, 0] && partly.dropFirst(4).sorted() == [1, 2, 4, 5, 7, 8, 10, 11])
         await world.stop()
     }
 

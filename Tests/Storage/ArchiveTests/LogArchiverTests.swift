@@ -116,7 +116,7 @@ import Testing
         try PieceStore(settings, origin: node.origin, key: BackupKey(), disk: node.disk).write(piece)
         let path = fetched.folder.path(of: piece.path)
         #expect(try lostEnd(applied: 3) == .unknownKey(path: path))
-        try node.disk.remove(path)
+        for name in [path, fetched.folder.outbox.path(of: piece.path)] { try node.disk.remove(name) }
         try fetched.write(piece)
         func lostEnd(applied: Int) throws -> ArchiveError? {
             let state = (index: node.entries[applied - 1].index, time: node.entries[applied - 1].time)

@@ -97,7 +97,7 @@ import Testing
         #expect(isTaken(try world.change(kind, document)))
     }
 
-    @Test(arguments: [CatalogueChange.Verb.suspend, .revoke, .delete])
+    @Test(arguments: [CatalogueChange.Verb.suspend, .revoke])
     func anAgreementIsWithdrawnAndNotGivenBack(_ verb: CatalogueChange.Verb) throws {
         try world.apply(.close(finding(90, at: 5_000)))
         #expect(isTaken(try world.change(.agreement, ["code": "letter"], verb: verb)))

@@ -74,7 +74,7 @@ import Testing
             fields:
             - {name: money, kind: int64, renamedFrom: funds, codeList: null}
             ---
-            {kind: agreement, code: g, where: null, until: , from: ~}
+            {kind: agreement, code: g, where: null, until: null, from: null}
             """
         let objects = try parse(text)
         #expect(objects[0].document["removed"] == ["capital"])

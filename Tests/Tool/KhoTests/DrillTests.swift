@@ -328,11 +328,12 @@ import Testing
         expectFailure(naming: "nothing to compare")
     }
 
-    @Test func aFreshBackupAndAQueryNodeWithoutArchiveAreWarnings() throws {
+    @Test func aFreshBackupIsAWarningAndAQueryNodeWithoutArchiveIsUnchecked() throws {
         unlink(pieces[3])
         FileAccess.removeTree(archive.folder + "/logs")
         let passed: ArchiveDrill = try drill(after: 0)
-        #expect(passed.warnings.count == 2)
+        #expect(passed.warnings.count == 1)
+        #expect(passed.unchecked.contains { $0.description.contains("no disclosure log of q1") })
         #expect(passed.logs.missed == ["q1"])
     }
 

@@ -35,8 +35,9 @@ final class ArchiveRounds {
         var noteLostHistory: @Sendable () -> Void = {}
         /// Returns the finding with the closing that covers it. If the state has none, it proposes one and returns nil.
         var close: @Sendable (LostEnd) -> LostEnd? = { _ in nil }
-        /// Whether the cluster's founding has seen this entry of an ancestor, or a closing covers it. Else it proposes one.
-        var isSettled: @Sendable (ClusterID, LogEntry) -> Bool = { _, _ in true }
+        /// Whether another cluster's last entry is taken into account: by the founding, or by a closing, which it
+        /// proposes otherwise. Of an earlier cluster it asks that only if it is an ancestor.
+        var isSettled: @Sendable (ClusterID, LogEntry, _ isLater: Bool) -> Bool = { _, _, _ in true }
         /// Makes the source of `logs/`, each time that the folder is opened.
         let lines: @Sendable () -> (any LineSource)?
     }
@@ -51,6 +52,8 @@ final class ArchiveRounds {
     private var archive: NodeArchive?
     private var lines: (any LineSource)?
     private var pending: PendingRounds?
+    /// Those that no closing covers yet; nil until the folder is read.
+    private var laterEnds: [(cluster: ClusterID, last: LogEntry)]?
     private var nextUpkeep: MonotonicTime = .init(nanoseconds: 0)
     private var outcome: Outcome = .init()
 
@@ -106,7 +109,7 @@ final class ArchiveRounds {
     private func open(with key: BackupKey) throws(ArchiveTrouble) {
         let configuration: NodeConfiguration = inputs.configuration
         if let archive, archive.store.key.text == key.text, (try? archive.isInPlace()) != false { return }
-        (archive, lines, pending) = (nil, nil, nil)
+        (archive, lines, pending, laterEnds) = (nil, nil, nil, nil)
         try ArchiveTrouble.checkIsLocal(inputs.settings.folder)
         let store: PieceStore = .init(
             inputs.settings, origin: inputs.origin, key: key, freeBytesMin: configuration.archiveFreeBytesMin)
@@ -151,8 +154,10 @@ final class ArchiveRounds {
         }
         let isAccepted: (LostEnd) -> Bool = { [inputs] in inputs.close($0)?.isAccepted == true }
         let fetched = FetchedPieces(archive.store)
-        let finding = try fetched.finding(applied: applied, isAccepted: isAccepted, isSettled: inputs.isSettled) {
-            index in
+        if laterEnds == nil { laterEnds = try fetched.endsOfLaterClusters() }
+        laterEnds?.removeAll { [inputs] in inputs.isSettled($0.cluster, $0.last, true) }
+        let isSettled: (ClusterID, LogEntry) -> Bool = { [inputs] in inputs.isSettled($0, $1, false) }
+        let finding = try fetched.finding(applied: applied, isAccepted: isAccepted, isSettled: isSettled) { index in
             pull(CommittedRequest(after: index, written: archive.log.request().written))
         }
         if let finding { fail(finding) }

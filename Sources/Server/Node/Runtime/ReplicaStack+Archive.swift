@@ -33,9 +33,10 @@ extension ReplicaStack {
         inputs.expiryTime = { jumps.expiryTime }
         inputs.noteLostHistory = { gaps.noteLostHistory() }
         inputs.close = { close(for: $0, of: store.cluster, store, replica) }
-        inputs.isSettled = { cluster, last in
-            guard store.level.knowsClosings, let known = descent(of: store)?[cluster], known.inherited > LogIndex(0)
-            else { return true }
+        inputs.isSettled = { cluster, last, isLater in
+            guard let descent = descent(of: store) else { return false }
+            let known = descent?[cluster] ?? Descent.Relative(cluster, seen: LogIndex(0))
+            guard isLater || store.level.knowsClosings && known.inherited > LogIndex(0) else { return true }
             let end = LostEnd(index: last.index, time: last.time, in: .store)
             return last.index <= known.seen || close(for: end, of: cluster, store, replica) != nil
         }
@@ -60,8 +61,12 @@ extension ReplicaStack {
         store.damage == nil ? try? store.withReadView { view throws(StoreError) in view.catalogue } : nil
     }
 
-    private static func descent(of store: StateStore) -> Descent? {
-        try? store.withReadView { view throws(StoreError) in try view.descent() }
+    /// The outer nil if the state cannot be read.
+    private static func descent(of store: StateStore) -> Descent?? {
+        guard store.damage == nil else { return nil }
+        do { return .some(try store.withReadView { view throws(StoreError) in try view.descent() }) } catch {
+            return nil
+        }
     }
 
     /// Whether the node raises the alarm `CLOSED`.

@@ -43,6 +43,11 @@ package struct BackupRecords {
         (try? Self.reading(store) { view throws(StoreError) in view.catalogue.level }) ?? .first
     }
 
+    /// Why the cluster was closed then; nil if it was open.
+    package var closing: Closing? {
+        try? Self.reading(store) { view throws(StoreError) in view.catalogue.closedBy.first }
+    }
+
     /// The dataset as `kho apply` takes it.
     package func definition() throws(RestoreError) -> Document {
         try Self.reading(store) { view throws(StoreError) in view.catalogue.document(of: dataset) }

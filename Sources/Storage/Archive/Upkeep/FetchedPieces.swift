@@ -53,6 +53,24 @@ package struct FetchedPieces {
         return nil
     }
 
+    /// The last entry of each other cluster that this node has archived since its own cluster's first piece. There is
+    /// one if a restoration was undone by putting the old directory back.
+    package func endsOfLaterClusters() throws(DiskError) -> [(cluster: ClusterID, last: LogEntry)] {
+        let others = try store.folder.clusters(in: .pieces).filter { $0 != store.origin.cluster }
+        guard !others.isEmpty, let first = try store.series(in: .pieces).first(),
+            let began = entries(of: first, in: store.folder).first?.time
+        else { return [] }
+        var ends: [(cluster: ClusterID, last: LogEntry)] = []
+        for cluster in others {
+            let piece = try store.folder.series(of: store.origin.node, cluster: cluster, in: .pieces).last()
+            guard let last = piece.flatMap({ entries(of: $0, in: store.folder).last }), last.time > began else {
+                continue
+            }
+            ends.append((cluster, last))
+        }
+        return ends
+    }
+
     /// A key that was rotated after the snapshot is lost with that history.
     private func lacksKey(of piece: PiecePath) -> Bool {
         do throws(PieceError) { _ = try PieceReader(piece, in: folder, key: store.key) } catch {

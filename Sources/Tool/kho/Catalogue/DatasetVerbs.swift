@@ -30,7 +30,7 @@ extension DatasetCommand {
     struct Pause: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Announce days on which only the owner has access to datasets.",
-            discussion: "The pause begins and ends by itself. Another one replaces it.")
+            discussion: "The pause begins and ends by itself. Another one that covers it replaces it.")
         @OptionGroup var pause: PauseOptions
         @OptionGroup var datasets: Subjects
 

@@ -88,16 +88,26 @@ extension NodeCommand {
             let removals = try replaying { () throws(ReplayError) in try state.erase(erasures) }
             let erased = try erasures.admit(removals.filter { $0.dataset == dataset }, in: former.id, force: force)
             let records = try told { () throws(RestoreError) in try BackupRecords(state, dataset: dataset) }
-            let highest = records.dataset.schema.fields.map(\.sensitivity).reduce(records.dataset.keySensitivity, max)
-            guard archives.isArchived || force || highest < .personal else {
-                throw CommandError.checkFailed(
-                    "no archive is beside the backup, so the file would have the records that were erased since",
-                    remedy: "--archive with the archive's directory, or --force")
-            }
+            try check(records, knowsErasures: archives.reachesSource)
             erasures.tell(erased: erased, at: records.level)
             folder.remove()
             if let target { folder.remove(onInterruption: OutputFile.part(of: target)) }
             try write(records, format)
+        }
+
+        /// Refuses personal data of which nobody can tell who was erased since.
+        private func check(_ records: BackupRecords, knowsErasures: Bool) throws(CommandError) {
+            let highest = records.dataset.schema.fields.map(\.sensitivity).reduce(records.dataset.keySensitivity, max)
+            guard !force, highest >= .personal else { return }
+            guard knowsErasures else {
+                throw .checkFailed(
+                    "no archive is beside the backup, so the file would have the records that were erased since",
+                    remedy: "--archive with the archive's directory, or --force")
+            }
+            guard let closing = records.closing else { return }
+            throw .checkFailed(
+                "the cluster is closed: \(Message.relayed(closing.sentence))",
+                remedy: "a moment after it was opened, or --force")
         }
 
         /// Finds the later erasures, and refuses a gap that may hide some.
@@ -144,6 +154,7 @@ extension NodeCommand {
             let records: BackupRecords = try replaying { () throws(ReplayError) in
                 try BackupRecords(replay, dataset: described)
             }
+            try check(records, knowsErasures: found.cluster.hasPieces(reaching: replay.position))
             var later: LaterWrites?
             if fields != nil {
                 later = try replaying { () throws(ReplayError) -> LaterWrites in

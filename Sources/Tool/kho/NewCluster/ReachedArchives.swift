@@ -53,8 +53,7 @@ struct ReachedArchives {
     private(set) var account: GateAccount
     /// Whether anything shows a log of the source's name in an archive. Otherwise the cluster is taken to have had no archive.
     private(set) var isArchived: Bool = false
-    /// Whether the pieces reach the source's time, but for a healthy archive's lag. Otherwise they tell nothing of what
-    /// followed.
+    /// See `ArchivedCluster.hasPieces(reaching:)`. A successor's pieces prove nothing: it may have begun as blindly.
     private(set) var reachesSource: Bool = false
     /// Whether a folder with pieces could not be read.
     private(set) var hasUnreadFolder: Bool = false
@@ -98,12 +97,8 @@ struct ReachedArchives {
             || notedEnds.contains { note in
                 note.cluster == source.cluster || clusters.contains { $0.id == note.cluster }
             }
-        let earliest = source.last.time.milliseconds - Limits.archiveLagSecondsMax * 1_000
-        reachesSource = clusters.contains { cluster in
-            !ids.contains(cluster.id) && (cluster.id == source.cluster || cluster.descent?[source.cluster] != nil)
-                && cluster.endOfPieces?.time.milliseconds ?? .min >= earliest
-        }
         let own = clusters.first { $0.id == source.cluster }
+        reachesSource = own?.hasPieces(reaching: source.last) == true
         var last = source.last
         var log: [LogEntry] = []
         if case .node(let entries, let tail) = source.kind {
@@ -221,5 +216,12 @@ struct ReachedArchives {
         StandardStreams.note("a query node that has lost its disclosure log gets it back by this command there:")
         let command: Message = "kho archive logs \(shell: folder) --backup-key \(shell: key) --put-back khod.toml"
         StandardStreams.tell("  \(command.description)")
+    }
+}
+
+extension ArchivedCluster {
+    /// Whether its pieces reach that time, but for a healthy archive's lag. Otherwise they tell nothing of what followed.
+    func hasPieces(reaching point: ArchivePoint) -> Bool {
+        endOfPieces?.time.milliseconds ?? .min >= point.time.milliseconds - Limits.archiveLagSecondsMax * 1_000
     }
 }
