@@ -1,4 +1,6 @@
-import LocalCluster
+import Core
+import Harness
+import TestSupport
 import Testing
 
 /// A workbook of `kho export` that is imported again.

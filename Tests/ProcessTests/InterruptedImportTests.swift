@@ -49,7 +49,7 @@ extension ProcessTests {
         for node in ["n1", "q1"] { FileAccess.removeTree("\(user.path)/\(node)/data") }
         let dry: CommandResult = try user.expect(
             user.runInside("node", "restore", half.backup, "--key", "backup.key", "--config", "n1.toml", "--dry-run"))
-        #expect(dry.errors.contains("are in force again"))
+        #expect(dry.errors.contains("repeat any erasure or revocation"))
         #expect(dry.errors.contains("has an archive of this cluster"))
         try user.expect(user.runInside("node", "restore", half.backup, "--key", "backup.key", "--config", "n1.toml"))
         try user.expect(user.start())
@@ -84,7 +84,8 @@ extension ProcessTests {
     @Test func aResumedImportCountsACorrectionAndKeepsIt() async throws {
         let half: HalfImported = try await HalfImported(), user: StartedFolder = half.user
         try user.expect(user.run("update", "d", "k1", "name=Corrected", "--context", "owner"))
-        #expect(try user.expect(half.resume()).errors.contains("deleted since: 1\n"))
+        let resumed: CommandResult = try half.resume()
+        #expect(resumed.status == 2 && resumed.errors.contains("deleted since: 1\n"))
         #expect(try user.expect(user.run("get", "d", "k1", "--context", "owner")).output.contains("Corrected"))
     }
 

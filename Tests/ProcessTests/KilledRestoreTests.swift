@@ -30,7 +30,7 @@ extension ProcessTests {
         let start = try await small.trial(in: small.folder)
         #expect(start.status == 75 && start.errors.contains("repeat kho node restore"), "\(start.errors)")
         let again = try cluster.run(restore)
-        #expect(again.status == 0 && again.errors.contains("are in force again"), "\(again.errors)")
+        #expect(again.status == 0 && again.errors.contains("the cluster is closed"), "\(again.errors)")
         #expect(try cluster.run(restore).status == 64)
 
         try cluster.start(node.name)

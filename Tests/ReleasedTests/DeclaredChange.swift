@@ -34,6 +34,12 @@ struct DeclaredChange {
                 differences: [".complete is bool(false)", ".gaps has 1 elements"],
                 changelog: "was read without `person`"),
             DeclaredChange(
+                file: "shown.json", releases: ["edef6791"], differences: [".gaps has 1 elements"],
+                changelog: "was read without `person`"),
+            DeclaredChange(
+                file: "log-files.json", releases: ["edef6791"], differences: [".warnings is missing"],
+                changelog: "a copy's last file without its journal"),
+            DeclaredChange(
                 file: "person.json", releases: Array(releases[2...5]), status: "2",
                 differences: [".complete is bool(false)"], changelog: "personal data is kept"),
         ]
