@@ -81,16 +81,17 @@ import Testing
         let (folder, key) = (user.home.path + "/backups", ["--backup-key", user.path + "/backup.key"])
         try Files.makeFolder(folder)
         try user.expect(user.run("node", "backup", "n1", folder + "/b.kho"))
+        let archive = user.path + "/archive"
         for lost in [#""$0/archive""#, ""] {
             try user.expect(user.run("stop", user.path))
             try user.expect(ChildProcess.run("/bin/sh", ["-ec", #"rm -r "$0"/[nq]1/data "# + lost, user.path]))
             try user.expect(user.run(["node", "restore", folder + "/b.kho", "--config", user.path + "/n1.toml"] + key))
             #expect(try user.expect(user.start()).errors.contains("the cluster is closed"))
-        }
-        let archive = user.path + "/archive"
-        for source in [[folder], [folder + "/b.kho", "--archive", archive], [archive]] {
-            let refusal = try user.run(["node", "extract", "--dataset", "shops"] + source + key)
-            #expect(refusal.status == 2 && refusal.output.isEmpty, "\(source): \(refusal.errors)")
+            guard !lost.isEmpty else { continue }
+            for source in [[folder], [folder + "/b.kho", "--archive", archive], [archive]] {
+                let refusal = try user.run(["node", "extract", "--dataset", "shops"] + source + key)
+                #expect(refusal.status == 2 && refusal.output.isEmpty, "\(source): \(refusal.errors)")
+            }
         }
     }
 

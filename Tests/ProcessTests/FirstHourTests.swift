@@ -98,8 +98,9 @@ import Testing
             return try user.expect(ChildProcess.run("/usr/bin/env", words, environment: user.environment))
         }
         let own: String = user.home.path + "/own.yaml"
-        let fields: String = "[{name: name}, {name: commune}, {name: owner}]"
-        try Files.write("{kind: dataset, code: shops, fields: \(fields)}", to: own)
+        try Files.write("{kind: dataset, code: shops, fields: [{name: name}]}", to: own)
+        try user.expect(user.run("apply", "-f", own))
+        try Files.write("{kind: dataset, code: shops, owner: my-agency, fields: [{name: name}]}", to: own)
         expect(try user.run("apply", "-f", own, "--dry-run"), 0, "shares shops with other-agency")
         expect(try user.run("apply", "-f", own), 64, "shares shops with other-agency", "revoke shops-for-reader")
         try user.expect(user.run("apply", "-f", own, "--yes"))

@@ -135,7 +135,7 @@ extension ProcessTests {
         try await small.apply("{kind: principal, agency: so, code: app, steward: true}")
         for (identity, year) in [("app", "2098"), ("admin", "2099")] {
             let days = ["--from", year + "-03-02", "--until", year + "-03-09", "--reason", "R"]
-            let letter: [String] = identity == "admin" ? ["--reference", "7/CV"] : []
+            let letter: [String] = identity == "admin" ? ["--reference", "7/CV", "--lift"] : []
             try await small.succeed(["dataset", "pause", "dan"] + days + letter, as: identity)
             try await small.expect(["audit", "-o", "csv"], 0, year + "-03-09T17:00:00")
         }

@@ -34,7 +34,8 @@ for name in "${six[@]}"; do power_off "$name"; done
 copy_disks .snapshot ''
 power_on "${six[@]}"
 until_done knows_lost_history
-until_done eval '! is_shown && grep -q KHO-5007 "$scratch/last"'
+is_closed() { ! is_shown && grep -q KHO-5007 "$scratch/last"; }
+until_done is_closed
 ends_with 2 kho cluster health
 for name in n1 q1; do until_done has_sent_all $name; done
 until_done stored '/ends/pieces/*/n1~*'

@@ -25,7 +25,7 @@ package struct OpenedFile {
     private var surveyed: SurveyedFile?
 
     /// The code of the dataset from which the file was exported, if it says so.
-    package var source: String? { records.versionColumn?.dataset ?? origin?.dataset }
+    package var source: String? { records.versionColumn?.dataset ?? (origin?.dataset == "" ? nil : origin?.dataset) }
     /// That dataset, if it is another one.
     package private(set) var otherSource: DatasetDescription?
     /// When its export began, in milliseconds since 1970, if it says so.

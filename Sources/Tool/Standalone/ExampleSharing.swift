@@ -134,9 +134,15 @@ package struct ExampleSharing: Sendable {
         return (try? await owner.dataset(Self.dataset).count()) == 0
     }
 
-    /// A risk if these changes define a dataset with the example's code, which the example's agreement then shares.
+    /// A risk if these changes define another dataset with the example's code, which the example's agreement then
+    /// shares. An edit of the example names no owner, or has all its fields.
     package static func risks(of changes: [ObjectChange], _ administration: Administration) async -> [Message] {
-        guard changes.contains(where: { $0.kind == .dataset && $0.code == dataset && $0.document["fields"] != nil }),
+        func names(_ change: ObjectChange) -> Set<String> {
+            Set(change.document.list("fields").map { $0.text("name") })
+        }
+        guard let own = changes.first(where: { $0.kind == .dataset && $0.code == dataset }),
+            own.document["owner"] != nil, own.document["fields"] != nil,
+            let written = try? objects().first(where: { $0.code == dataset }), !names(written).isSubset(of: names(own)),
             !changes.contains(where: { $0.kind == .agreement && $0.code == agreement }),
             let all = try? await administration.list(ListRequest(kind: "agreement"))
         else { return [] }

@@ -32,10 +32,10 @@ enum ExampleWorkbook {
         ]
     }
 
-    /// The workbook, as `kho export` would write it.
+    /// The workbook, as `kho export` would write it. It names no dataset, so that any may take it.
     static func bytes() throws(CommandError) -> [UInt8] {
         let source = WorkbookSource(
-            name: "Nhà thuốc", code: code, owner: FirstAgency.name, summary: nil, time: WallClock.now(), fields: fields,
+            name: "Nhà thuốc", code: "", owner: FirstAgency.name, summary: nil, time: WallClock.now(), fields: fields,
             keyTitle: "Số giấy phép")
         var writer = RecordWriter(.workbook(source), RecordColumns(keyName: "so_giay_phep", fields: fields))
         var out: [UInt8] = []
