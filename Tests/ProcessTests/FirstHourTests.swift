@@ -98,12 +98,10 @@ import Testing
             return try user.expect(ChildProcess.run("/usr/bin/env", words, environment: user.environment))
         }
         let own: String = user.home.path + "/own.yaml"
-        try Files.write("{kind: dataset, code: shops, fields: [{name: name}]}", to: own)
-        try user.expect(user.run("apply", "-f", own))
-        try Files.write("{kind: dataset, code: shops, owner: my-agency, fields: [{name: name}]}", to: own)
+        let fields: String = "[{name: name}, {name: commune}, {name: owner}]"
+        try Files.write("{kind: dataset, code: shops, fields: \(fields)}", to: own)
         expect(try user.run("apply", "-f", own, "--dry-run"), 0, "shares shops with other-agency")
-        expect(try user.run("apply", "-f", own), 64, "shares shops with other-agency", "revoke shops-for-reader")
-        try user.expect(user.run("apply", "-f", own, "--yes"))
+        expect(try user.run("apply", "-f", own), 0, "shares shops with other-agency", "revoke shops-for-reader")
         #expect(try !user.expect(user.run("apply", "-f", user.path + "/shops.yaml")).errors.contains("shares shops"))
 
         _ = try shell(commands.prefix(2))

@@ -134,24 +134,18 @@ package struct ExampleSharing: Sendable {
         return (try? await owner.dataset(Self.dataset).count()) == 0
     }
 
-    /// A risk if these changes define another dataset with the example's code, which the example's agreement then
-    /// shares. An edit of the example names no owner, or has all its fields.
-    package static func risks(of changes: [ObjectChange], _ administration: Administration) async -> [Message] {
-        func names(_ change: ObjectChange) -> Set<String> {
-            Set(change.document.list("fields").map { $0.text("name") })
-        }
-        guard let own = changes.first(where: { $0.kind == .dataset && $0.code == dataset }),
-            own.document["owner"] != nil, own.document["fields"] != nil,
-            let written = try? objects().first(where: { $0.code == dataset }), !names(written).isSubset(of: names(own)),
+    /// Warns if these changes define a dataset with the example's code, which the example's agreement then shares.
+    package static func warnOfAgreement(keptBy changes: [ObjectChange], _ administration: Administration) async {
+        guard changes.contains(where: { $0.kind == .dataset && $0.code == dataset && $0.document["fields"] != nil }),
             !changes.contains(where: { $0.kind == .agreement && $0.code == agreement }),
             let all = try? await administration.list(ListRequest(kind: "agreement"))
-        else { return [] }
+        else { return }
         let example: Document = [
             "code": .string(agreement), "dataset": .string(dataset), "purpose": "Example", "state": "approved",
         ]
-        guard all.contains(where: { has($0, example) }) else { return [] }
+        guard all.contains(where: { has($0, example) }) else { return }
         let command: String = "kho agreement revoke \(agreement)"
-        return ["the example of kho start shares \(dataset) with \(agency); \(command) ends that"]
+        StandardStreams.warn("the example of kho start shares \(dataset) with \(agency); \(command) ends that")
     }
 
     private static func objects() throws(CommandError) -> [ObjectChange] {

@@ -6,20 +6,16 @@ import Records
 
 extension ChangeRun {
     /// The preview of the changes, once a person has agreed to its risks. Throws if there are some and nobody agrees.
-    ///
-    /// - Parameter others: risks that no node knows of.
-    package func agreedPlan(of changes: [ObjectChange], besides others: [Message]) async throws(CommandError)
-        -> ChangeOutcome
-    {
+    package func agreedPlan(of changes: [ObjectChange]) async throws(CommandError) -> ChangeOutcome {
         let plan: ChangeOutcome
         do throws(CommandError) { plan = try await preview(changes) } catch {
             guard error.number == ErrorCode.unsupported.rawValue else { throw error.after(0, of: changes.count) }
             throw .olderNodes("compare files with their catalogue")
         }
-        guard plan.uncompared > 0 || !plan.risks(of: changes, besides: others).isEmpty else { return plan }
+        guard plan.uncompared > 0 || !plan.risks(of: changes).isEmpty else { return plan }
         if Confirmation.isPossible { StandardStreams.writeError(asItIs: plan.plannedText(colours: false)) }
         plan.tellUncompared()
-        plan.tellRisks(of: changes, besides: others)
+        plan.tellRisks(of: changes)
         try Confirmation.ask(
             "apply these changes", act: "this plan", remedy: "--yes to apply it, or kho diff to see all of it",
             refusal: "nothing was applied")
@@ -34,8 +30,8 @@ extension ChangeRun {
 
 extension ChangeOutcome {
     /// Prints what needs consent.
-    package func tellRisks(of changes: [ObjectChange], besides others: [Message] = []) {
-        for risk in risks(of: changes, besides: others) { StandardStreams.note("needs consent: \(risk)") }
+    package func tellRisks(of changes: [ObjectChange]) {
+        for risk in risks(of: changes) { StandardStreams.note("needs consent: \(risk)") }
     }
 
     /// What the nodes do only with consent. Where they name no risks, every line that may be one stands for them.
@@ -54,10 +50,10 @@ extension ChangeOutcome {
     }
 
     /// Adds the agreements to which `fields: "*"` gives further fields, where an unchanged file can do that.
-    func risks(of changes: [ObjectChange], besides others: [Message]) -> [Message] {
+    func risks(of changes: [ObjectChange]) -> [Message] {
         let widened = Set(lines.filter { forgetsWithdrawals && $0.change.hasPrefix("~ fields ") }.map(\.objectName))
         let starred = changes.filter { $0.document["fields"] == "*" && widened.contains($0.objectName) }
-        return risks + others
+        return risks
             + starred.map { "agreement \($0.code): below level 3, \"*\" also grants fields that came later" }
     }
 }

@@ -81,13 +81,13 @@ struct ApplyOptions: ParsableArguments {
             for position in changes.indices { changes[position].isForced = true }
         } else {
             if files.file.contains("-") { Confirmation.listenToTerminal() }
-            let example = await ExampleSharing.risks(of: changes, administration)
-            plan = try await run.agreedPlan(of: changes, besides: example)
+            plan = try await run.agreedPlan(of: changes)
         }
         let outcome = await run.apply(changes, as: plan)
         if outcome.failure == nil || outcome.changed > 0 { output.print(outcome) }
         outcome.tellBuilds()
         if let failure = outcome.failure { throw failure }
+        await ExampleSharing.warnOfAgreement(keptBy: changes, administration)
     }
 
     /// Is refused where applying would be. Only the files' syntax is checked where no cluster is configured, as in the
@@ -107,7 +107,8 @@ struct ApplyOptions: ParsableArguments {
             return output.print(Self.unapplied(changes))
         }
         output.print(outcome, isDryRun: true)
-        outcome.tellRisks(of: changes, besides: await ExampleSharing.risks(of: changes, administration))
+        outcome.tellRisks(of: changes)
+        await ExampleSharing.warnOfAgreement(keptBy: changes, administration)
     }
 
     private static func unapplied(_ changes: [ObjectChange]) -> Report {
