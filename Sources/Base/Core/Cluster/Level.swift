@@ -86,6 +86,12 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// The newest level that this build knows.
     package static let newest = eight
 
+    /// The newest level of the last release. Below it a node replicates, and waits for `kho cluster upgrade`.
+    package static let oldestServed: Level = seven
+
+    /// Whether a node serves clients, and proposes entries of its own, at this level.
+    package var isServed: Bool { self >= .oldestServed }
+
     /// The first release that knows the level; nil for a level that this build does not know.
     package var release: String? {
         let releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0", "0.8.0", "0.9.0"]
