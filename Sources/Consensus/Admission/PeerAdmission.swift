@@ -112,6 +112,12 @@ package struct PeerAdmission: Sendable {
 
     package func judge(_ hello: PeerIdentity, _ standing: PeerStanding, certificateName: String) -> PeerVerdict {
         let verdict = judgeByMembership(hello, standing, certificateName)
+        // `khod --known-level` makes clusters of older levels, whose members admit each other.
+        if verdict == .admit, standing.knownLevel < min(.oldestServed, knownLevel) {
+            return .refuse(
+                "\(certificateName) knows level \(standing.knownLevel), and this release needs level \(Level.oldestServed); "
+                    + "install khod \(Version.current) there, then run kho cluster upgrade")
+        }
         if verdict == .admit, standing.knownLevel < level {
             return .refuse("\(certificateName) knows level \(standing.knownLevel), the cluster is at level \(level); install khod \(level.release ?? Version.current) or later there")
         }

@@ -41,7 +41,7 @@ package struct PeerStanding: Equatable, Sendable {
     package var membershipIndex: LogIndex
     /// Where that membership says the node is to be dialled, as `host:port`.
     package var address: String
-    /// The newest level that the node's build knows; release 0.1.0 does not tell, and knows the first.
+    /// The newest level that the node's build knows.
     package var knownLevel: Level
     /// Where the node's configuration says that it is reached; nil if it does not tell.
     package var advertised: Membership.Addresses?
@@ -50,13 +50,13 @@ package struct PeerStanding: Equatable, Sendable {
     package var dialled: UInt32 = 0
     /// Whether the node obeys a fence. It is told only beside `advertised`.
     package var isFenced: Bool = false
-    /// Whether no node has admitted this start yet, so that it has promised nothing. Releases before 0.8.0 do not tell.
+    /// Whether no node has admitted this start yet, so that it has promised nothing.
     package var isNewcomer: Bool = false
 
     package static let none = PeerStanding(membershipIndex: LogIndex(0), address: "")
 
     package init(
-        membershipIndex: LogIndex, address: String, knownLevel: Level = .first, advertised: Membership.Addresses? = nil
+        membershipIndex: LogIndex, address: String, knownLevel: Level = .newest, advertised: Membership.Addresses? = nil
     ) {
         self.membershipIndex = membershipIndex
         self.address = address

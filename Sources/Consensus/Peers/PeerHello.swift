@@ -6,8 +6,8 @@ import Core
 /// Layout, big-endian: version u16, lane u8, cluster 16 bytes, node u32, incarnation u64, expected node u32; then the standing: index of
 /// the membership u64, address u16 + UTF-8; then the start: number u64, mark u64; then the newest level that the sender
 /// knows u16; then where the sender is reached: the addresses for peers, administrators and clients, each u8 + UTF-8, of which the last two
-/// begin with `:` if their host is that of the first; then the mark of the address that was dialled u32; then whether the sender is fenced u8, and whether it is a newcomer u8; zeros at the end are left out. That of 0.1.0 ends before the
-/// level, and a later one may go on after the addresses. Who receives takes no more than `bytesMax`, so very
+/// begin with `:` if their host is that of the first; then the mark of the address that was dialled u32; then whether the sender is fenced u8, and whether it is a newcomer u8; zeros at the end are left out. A later
+/// release may go on after these. Who receives takes no more than `bytesMax`, so very
 /// long addresses are left out.
 struct PeerHello: Equatable, Sendable {
     static let version: UInt16 = 1
@@ -99,7 +99,8 @@ struct PeerHello: Equatable, Sendable {
             hello.version = version
             hello.standing = PeerStanding(membershipIndex: LogIndex(try reader.readUInt64()), address: try reader.readString16())
             hello.sender.start = PeerStart(number: try reader.readUInt64(), mark: try reader.readUInt64())
-            if !reader.isAtEnd { hello.standing.knownLevel = Level(rawValue: try reader.readUInt16()) }
+            // A hello without a level is read, so that its refusal can name the remedy.
+            hello.standing.knownLevel = Level(rawValue: reader.isAtEnd ? 0 : try reader.readUInt16())
             if !reader.isAtEnd {
                 hello.standing.advertised = try Self.places(&reader)
                 hello.standing.dialled = try reader.readUInt32()

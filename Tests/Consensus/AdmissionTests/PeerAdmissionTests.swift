@@ -238,9 +238,9 @@ struct PeerAdmissionTests {
     /// It would apply the log otherwise than the others.
     @Test func whoDoesNotKnowTheLevelIsNotHeard() {
         var admission = Self.admission
-        let older = Self.standing(5)
-        var newer = older
-        newer.knownLevel = .newest
+        let newer = Self.standing(5)
+        var older = newer
+        older.knownLevel = .oldestServed
         #expect(isAdmitted(admission, Self.identity(2), older, "n2"))
         admission.level = .newest
         #expect(!isAdmitted(admission, Self.identity(2), older, "n2") && isAdmitted(admission, Self.identity(2), newer, "n2"))
@@ -251,6 +251,22 @@ struct PeerAdmissionTests {
         identity.start = PeerStart(number: 4, mark: 1)
         admission.note(identity, older)
         #expect(admission.levelKnown(by: NodeID(2)) == .newest, "an older start says nothing any more")
+    }
+
+    @Test(arguments: 0..<Level.oldestServed.rawValue)
+    func aPeerBeforeTheLastReleaseIsRefusedAtEveryLevel(_ known: UInt16) {
+        var standing = Self.standing(5)
+        standing.knownLevel = Level(rawValue: known)
+        let reason =
+            "n2 knows level \(known), and this release needs level \(Level.oldestServed); "
+            + "install khod \(Version.current) there, then run kho cluster upgrade"
+        // The second knows no membership yet.
+        for var admission in [Self.admission, PeerAdmission(node: NodeID(1), incarnation: Incarnation(10))] {
+            for level in [Level.first, standing.knownLevel, .newest] {
+                admission.level = level
+                #expect(admission.judge(Self.identity(2), standing, certificateName: "n2") == .refuse(reason))
+            }
+        }
     }
 
     @Test func aNodeSpeaksOfItselfByItsOwnLog() {

@@ -27,8 +27,10 @@ final class LoopContext: @unchecked Sendable {
     @exclusivity(unchecked) var plans: PlanCache = PlanCache()
     @exclusivity(unchecked) var requestMetrics: RequestMetrics = RequestMetrics()
     @exclusivity(unchecked) var turnMetrics: TurnMetrics = TurnMetrics()
-    /// The state is damaged, so no request is answered from it.
+    /// The state is damaged or awaits its upgrade, so no request is answered from it.
     @exclusivity(unchecked) private(set) var isOutOfService: Bool = false
+    /// No turn's snapshot has had a level that is served. A level never falls, so this stays false once it is.
+    @exclusivity(unchecked) private var awaitsUpgrade: Bool = true
     var queryMetrics: QueryMetrics = QueryMetrics()
     var keptViews: KeptViews = KeptViews()
     var keptSorts: KeptSorts = KeptSorts()
@@ -67,6 +69,19 @@ final class LoopContext: @unchecked Sendable {
         let delayed = processorWaits.sample(
             at: now, reads: reads, applied: store.applied.position.index, waitedNanoseconds: settings.processorWait)
         replica.noteDelayed(reads: delayed)
+    }
+
+    /// Takes the loop out of service for this turn, if the turn's snapshot is below `Level.oldestServed`.
+    func followLevel(of view: borrowing ReadView) {
+        guard awaitsUpgrade else { return }
+        awaitsUpgrade = !view.catalogue.level.isServed
+        if awaitsUpgrade { isOutOfService = true }
+    }
+
+    /// Returns what a request is told while `isOutOfService`. A state of unknown age may lack the upgrade.
+    @inline(never)
+    func refusal(on basis: Basis) -> WireError {
+        awaitsUpgrade && !replica.isDamaged && basis != .older(since: nil) ? .awaitsUpgrade : .tryAnotherNode
     }
 
     /// While the log's time lags, has the plans go by the voters' time too, rounded up so that they last for a second.
@@ -128,4 +143,7 @@ final class LoopContext: @unchecked Sendable {
 
 extension WireError {
     static let tryAnotherNode: WireError = WireError(.unavailable, retryAfterMilliseconds: 200)
+    static let awaitsUpgrade: WireError = WireError(
+        .unavailable, retryAfterMilliseconds: 200,
+        detail: "the cluster is below level \(Level.oldestServed): an administrator must run kho cluster upgrade")
 }

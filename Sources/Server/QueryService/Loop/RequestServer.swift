@@ -83,7 +83,7 @@ final class RequestServer {
             // A client that does not read its answers is answered when it does.
             connection.putBack(request)
         } else if loop.isOutOfService {
-            fail(item, .tryAnotherNode)
+            fail(item, loop.refusal(on: basis))
         } else if case let .gets(batch) = request.body {
             return answer(batch, item, basis, scope, view)
         } else {

@@ -64,6 +64,7 @@ final class TurnScheduler {
         do throws(StoreError) {
             try loop.store.withReadView { view throws(StoreError) in
                 view.pace(by: loop.pacer)
+                loop.followLevel(of: view)
                 loop.followClocks(logTime: view.state.time, at: began)
                 connections.closeRevoked(view)
                 var leased: ReadScope?
