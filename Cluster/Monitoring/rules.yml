@@ -168,38 +168,3 @@ groups:
           summary: "{{ $labels.instance }} keeps deleted records beyond its term"
           cause: its rewrites fail, usually for lack of disk space
           command: kho cluster health
-
-      # The next three are for nodes of release 0.5.0, which lack kho_archive_health.
-      - alert: KhoArchiveLags
-        expr: kho_archive_lag_seconds > 120 unless on (job, instance) kho_archive_health
-        for: 3m
-        labels: {severity: warning}
-        annotations:
-          summary: "{{ $labels.instance }} has not stored its archive for over two minutes"
-          cause: the far store or the unit kho-archive is down, or the archive's folder fails
-          command: journalctl -u kho-archive
-
-      - alert: KhoArchiveGap
-        expr: increase(kho_archive_gaps_total[1h]) > 0 unless on (job, instance) kho_archive_health
-        for: 3m
-        labels: {severity: warning}
-        annotations:
-          summary: "the archive of {{ $labels.instance }} has a new gap"
-          cause: the node installed a snapshot, or could not write its folder for too long
-          command: systemctl start kho-backup
-
-      # The oldest of the nodes' last drills. Also where there was none in two days of archiving.
-      - alert: KhoDrillOld
-        expr: >-
-          time() - min by (job) (max_over_time(kho_archive_drill_timestamp_seconds[1h]) > 0
-          unless on (job, instance) max_over_time(kho_archive_health[1h])) > 48 * 3600
-          or (max by (job) (max_over_time(kho_archive_lag_seconds[1h] offset 48h))
-          and max by (job) (max_over_time(kho_archive_lag_seconds[1h])
-          unless on (job, instance) max_over_time(kho_archive_health[1h]))
-          unless max by (job) (max_over_time(kho_archive_drill_timestamp_seconds[1h]) > 0))
-        for: 3m
-        labels: {severity: warning}
-        annotations:
-          summary: a node's archive has passed no drill for 48 hours
-          cause: the drill fails, or kho-drill.timer is not enabled
-          command: journalctl -u kho-drill
