@@ -117,7 +117,8 @@ def site_link(link: re.Match[str], source: Any, files: Any) -> str:
     path = posixpath.normpath(posixpath.join("docs", posixpath.dirname(source.src_uri), unquote(url.path)))
     if source.src_uri.startswith("vi/") and re.fullmatch(r"|kho-(?!http).*", url.fragment):
         path = re.sub(r"^docs/reference/(commands|errors)\.md$", r"docs/vi/\1.md", path)
-    if target := files.get_file_from_path(posixpath.relpath(path, "docs")):
+    # The changelog is the one page from outside docs/.
+    if target := files.get_file_from_path(path if path == "CHANGELOG.md" else posixpath.relpath(path, "docs")):
         address = posixpath.relpath(target.dest_uri, posixpath.dirname(source.dest_uri) or ".")
         return f'<a href="{address}{url.fragment and "#"}{url.fragment}">{link[2]}</a>'
     if not Path(os.environ["KHO_CHECKOUT"], path).exists():

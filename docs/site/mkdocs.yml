@@ -1,4 +1,5 @@
-# Read by docs/site/build, in a directory with a copy of docs/. Every page outside internals/ is in the navigation.
+# Read by docs/site/build, in a directory with a copy of docs/ and of the changelog. Every page outside
+# internals/ is in the navigation.
 site_name: Kho manual
 use_directory_urls: false # so that links work without a server
 plugins: []
@@ -53,6 +54,7 @@ nav:
       - operating/disaster-recovery.md
       - operating/troubleshooting.md
       - operating/upgrade.md
+      - CHANGELOG.md
       - operating/load-test.md
   - Reference:
       - reference/command-line.md
@@ -70,7 +72,6 @@ nav:
       - reference/by-hand.md
       - reference/recovery-by-hand.md
       - reference/sign-on-by-hand.md
-      - reference/compatibility.md
       - reference/limits.md
       - reference/performance.md
   - Tiếng Việt:
