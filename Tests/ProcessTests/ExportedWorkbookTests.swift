@@ -7,13 +7,12 @@ import Testing
 @Suite struct ExportedWorkbookTests {
     @Test func itTakesBackLaterWritesOnlyIfAsked() throws {
         let user = try StartedFolder()
-        let (file, workbook) = (user.home.path + "/about.yaml", user.home.path + "/shops.xlsx")
+        let workbook = user.home.path + "/shops.xlsx"
         func stored() throws -> String { try user.expect(user.run("get", "shops", "K1")).output }
         try user.expect(user.start())
-        try Files.write("{kind: dataset, code: shops, about: {contact: so@example.org}}", to: file)
-        try user.expect(user.run("apply", "-f", file))
         try user.expect(user.run("put", "shops", "K1", "owner=Exported"))
         try user.expect(user.run("export", "shops", "-f", workbook))
+        try user.expect(user.run("import", "shops", "-f", workbook))
         try user.expect(user.run("put", "shops", "K1", "owner=Corrected"))
         let refusal = try user.run("import", "shops", "-f", workbook)
         #expect(refusal.status == 65 && refusal.errors.contains("--overwrite"), "\(refusal.errors)")

@@ -1,11 +1,16 @@
 import Core
 import LMDB
 
+extension Level {
+    /// Whether every dataset keeps the time of its last change, by which an import refuses an outdated workbook.
+    var datesAllChanges: Bool { self >= .eight }
+}
+
 /// How many records a dataset has, and their digest. Two replicas with the same applied index have the same.
 package struct DatasetStatistics: Equatable, Sendable {
     package var records: UInt64 = 0
     package var digest = RecordsDigest()
-    /// The time of the last change, of datasets that tell people about themselves.
+    /// The time of the last change. Before `Level.datesAllChanges`, only of datasets that tell people about themselves.
     package var changedAt: LogTime?
     /// Stands in for `digest` before readers, from the beginning of a sweep to the first write after its end, so that
     /// steps show as no change. It names the last write or that beginning: a hash would keep a trace of the values.

@@ -37,6 +37,9 @@ import Testing
         _ = try world.change(.dataset, ["code": "units", "about": .null])
         try write(.put, "c", time: 15_000)
         #expect(try changedAt() == nil)
+        try world.apply(.level(.eight, actor: Fixture.admin))
+        try write(.delete, "c", time: 16_000)
+        #expect(try changedAt() == 16_000, "from level 8 on every dataset has it")
     }
 
     @Test(arguments: [Level.revocations, .three])

@@ -80,6 +80,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - A key is as sensitive as its parts, and a principal can be `limited`.
     /// - A member that was withdrawn from one agreement waits in the next, and letters about members stay with them.
     /// - Query nodes reserve shares of daily limits.
+    /// - Every dataset keeps the time of its last change.
     /// - A cluster that may have forgotten a withdrawal is closed.
     package static let eight = Level(rawValue: 8)
 

@@ -10,7 +10,7 @@ final class Applier {
     /// The catalogue as of the last entry applied.
     private(set) var catalogue: Catalogue { didSet { lastAdjusted = nil } }
     /// The dataset whose figures were changed last. To ask the catalogue about it would copy that for each entry.
-    @exclusivity(unchecked) private var lastAdjusted: (dataset: DatasetID, isToldOf: Bool)?
+    @exclusivity(unchecked) private var lastAdjusted: (dataset: DatasetID, isDated: Bool)?
     private(set) var state: AppliedState
     let databases: Databases
     /// The newest level whose entries are applied.
@@ -331,8 +331,8 @@ final class Applier {
         let place: Int = try position(ofFigures: dataset, transaction)
         let before: DatasetStatistics = figures[place].figures
         change(&figures[place].figures)
-        if lastAdjusted?.dataset != dataset { lastAdjusted = (dataset, catalogue.isToldOf(dataset)) }
-        figures[place].figures.changedAt = lastAdjusted?.isToldOf == true ? time : nil
+        if lastAdjusted?.dataset != dataset { lastAdjusted = (dataset, catalogue.level.datesAllChanges || catalogue.isToldOf(dataset)) }
+        figures[place].figures.changedAt = lastAdjusted?.isDated == true ? time : nil
         guard before.shownDigest != nil, !figures[place].figures.hasRecords(of: before) else { return }
         let isSwept: Bool = try Sweep.read(dataset.rawValue, transaction, databases) == nil
         figures[place].figures.shownDigest = isSwept ? nil : entryStamp
