@@ -44,7 +44,7 @@ import Testing
         try expectRefused(other.start(), user.path)
         // As an earlier release has left it.
         #expect(unlink(other.path + "/start.home") == 0)
-        func startCopy() throws -> CommandResult { try user.run("start", other.path, "--background") }
+        func startCopy() throws -> CommandResult { try user.run("start", other.path, "--background", "--accept-copy") }
         try expectRefused(startCopy(), user.path)
         try user.expect(user.run("node", "recover", "--config", other.path + "/n1.toml", "--cluster", "local"))
         try user.expect(user.start())

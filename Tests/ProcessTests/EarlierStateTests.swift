@@ -15,22 +15,32 @@ import Testing
     private func restart(after script: String) throws -> String {
         try user.expect(user.run("stop", user.path))
         try user.expect(ChildProcess.run("/bin/sh", ["-ec", script, user.path]))
-        return try user.expect(user.start()).errors
+        return try user.expect(user.startCopy()).errors
+    }
+
+    /// The same without accepting a copy.
+    private func attempt(after script: String) throws -> CommandResult {
+        try user.expect(user.run("stop", user.path))
+        try user.expect(ChildProcess.run("/bin/sh", ["-ec", script, user.path]))
+        return try user.start()
     }
 
     @Test(arguments: [#"rm -r "$0"; cp -a "$0.copy" "$0""#, #"cp -a "$0.copy/." "$0""#])
-    func aCopyThatIsPutBackIsAGap(putBack: String) throws {
+    func aCopyStartsOnlyIfAcceptedAndIsAGap(putBack: String) throws {
         func answer() throws -> CommandResult { try user.run("disclosure", "search", "--person", "1", "--for-person") }
         try user.expect(user.start())
         // No copies: a renamed folder, new permissions, and a directory of an earlier release.
         let harmless: String = #"mv "$0" "$0.x"; mv "$0.x" "$0"; chmod -R g-r "$0"; rm -f "$0/q1/data/stamp""#
-        #expect(try !restart(after: #"cp -a "$0" "$0.copy"; "# + harmless).contains("is a copy"))
+        #expect(try attempt(after: #"cp -a "$0" "$0.copy"; "# + harmless).status == 0)
         #expect(try user.run("audit", "-o", "json").output.contains(#""complete": true"#))
-        let warnings: String = try restart(after: putBack)
-        #expect(warnings.contains("erased since come back"))
-        #expect(warnings.contains("in force again"))
+        for script in [putBack, "true"] {
+            let refusal: CommandResult = try attempt(after: script)
+            #expect(refusal.status != 0 && refusal.errors.contains("erased records come back"))
+            #expect(refusal.errors.contains("--accept-copy"))
+        }
+        try user.expect(user.startCopy())
         #expect(try Files.text(user.path + "/n1.log").contains("repeat later erasures"))
-        #expect(try !restart(after: "true").contains("is a copy"))
+        #expect(try attempt(after: "true").status == 0)
         let told: CommandResult = try answer()
         #expect(told.status == 2)
         #expect(told.output.contains("q1 started from a copy"))

@@ -70,7 +70,10 @@ final class StartedFolder {
 
     func start() throws -> CommandResult { try run("start", path, "--port", "\(port)", "--background") }
 
-    /// The same from this working directory.
+    /// The same, also if the folder is a copy.
+    func startCopy() throws -> CommandResult { try run("start", path, "--background", "--accept-copy") }
+
+    /// The same as `start()`, from this working directory.
     func start(in directory: String) throws -> CommandResult {
         let words = [directory, programs + "/kho", "start", path, "--port", "\(port)", "--background"]
         return try ChildProcess.run("/bin/sh", ["-c", "cd \"$0\" && exec \"$@\""] + words, environment: environment)

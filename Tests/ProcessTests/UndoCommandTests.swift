@@ -195,7 +195,7 @@ import Testing
         func restart(after script: String) throws {
             try user.expect(user.run("stop", user.path))
             try user.expect(ChildProcess.run("/bin/sh", ["-ec", script, user.path]))
-            try user.expect(user.start())
+            try user.expect(user.startCopy())
         }
         try register()
         try await waitForHealthyArchive()

@@ -51,15 +51,18 @@ struct CopyCheck {
         }
     }
 
-    /// Warns at the first start of a copy, before the storage node renews its stamp.
-    func warnOfEarlierState() {
+    /// Throws at the first start of a copy. Its archive was copied with it, so nothing can show what it has lost.
+    func expectNewestState() throws(CommandError) {
         guard DirectoryStamp(directory: layout.storage.data).copyID != nil else { return }
-        StandardStreams.warn("\(layout.storage.data) is a copy: it lacks any writes and acts after it was made")
-        StandardStreams.warn(
-            """
-            records that were erased since come back, and rights and certificates that were revoked are in force \
-            again: erase and revoke them before clients connect
-            """)
+        throw CommandError(
+            ErrorCode.refused.rawValue,
+            "\(layout.storage.data) is a copy, and lacks whatever happened after it was made",
+            details: [
+                """
+                if its original has run since, erased records come back, and revoked rights and certificates are in \
+                force again: erase and revoke them before clients connect
+                """
+            ], remedy: .verbatim("\(layout.folder.command("start")) --accept-copy"))
     }
 
     /// Records that the repository runs here. A full disk does not keep it from running.

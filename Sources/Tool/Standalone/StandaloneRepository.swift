@@ -22,7 +22,10 @@ package struct StandaloneRepository {
     /// - Parameter addsArchive: whether a folder without an archive gets one.
     /// - Parameter triesStewards: whether the pages for stewards run too, with invented data.
     /// - Parameter listensAll: whether the ports for people and clients are opened at every address.
-    package func run(isBackground: Bool, addsArchive: Bool, triesStewards: Bool, listensAll: Bool) async throws {
+    /// - Parameter acceptsCopy: whether a folder that was copied or moved to another disk starts.
+    package func run(isBackground: Bool, addsArchive: Bool, triesStewards: Bool, listensAll: Bool, acceptsCopy: Bool)
+        async throws
+    {
         let (folder, lock) = try open()
         let stage = try folder.stage() ?? .done, layout = try StartLayout(folder)
         let copies = CopyCheck(layout)
@@ -43,7 +46,7 @@ package struct StandaloneRepository {
         for node in [layout.storage, layout.query] { try StartCertificates(folder.certificates).expectHost(of: node) }
         EventLoops.use(1)
         try await copies.expectNoRunningOriginal()
-        copies.warnOfEarlierState()
+        if !acceptsCopy { try copies.expectNewestState() }
         if let warning = layout.storage.volumeWarnings.first { StandardStreams.warn(.relayed(warning)) }
         if listensAll {
             StandardStreams.warn(

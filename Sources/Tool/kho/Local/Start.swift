@@ -32,6 +32,8 @@ struct StartCommand: AsyncParsableCommand {
     var stewards: Bool = false
     @Flag(help: "In a container: listen at every address, so that ports published on 127.0.0.1 reach it.")
     var listenAll: Bool = false
+    @Flag(help: "Start a directory that was copied, or moved to another disk. It lacks what its original did later.")
+    var acceptCopy: Bool = false
     /// Set for the process that `--background` starts.
     @Flag(help: .private)
     var detaching = false
@@ -66,9 +68,11 @@ struct StartCommand: AsyncParsableCommand {
             if archive { options.append("--archive") }
             if stewards { options.append("--stewards") }
             if listenAll { options.append("--listen-all") }
+            if acceptCopy { options.append("--accept-copy") }
             throw ExitCode(try Background.launch(["start", "--detaching"] + options + [Paths.absolute(folder)]))
         }
         try await StandaloneRepository(folder: folder, host: host, port: port).run(
-            isBackground: detaching, addsArchive: archive, triesStewards: stewards, listensAll: listenAll)
+            isBackground: detaching, addsArchive: archive, triesStewards: stewards, listensAll: listenAll,
+            acceptsCopy: acceptCopy)
     }
 }
