@@ -75,12 +75,13 @@ import Wire
     }
 
     private func apply(_ command: Command, _ replica: Replica) async throws {
-        try await until("the command is applied") {
+        for _ in 0..<3_000 {
             let result: ProposalResult = await withCheckedContinuation { continuation in
                 replica.propose(command.encoded()) { continuation.resume(returning: $0) }
             }
-            guard case .applied = result else { return false }
-            return true
+            if case .applied = result { return }
+            try await Task.sleep(for: .milliseconds(10))
         }
+        throw InVain("the command was not applied")
     }
 }
