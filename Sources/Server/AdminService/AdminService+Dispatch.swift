@@ -1,5 +1,6 @@
 import AdminWire
 import Core
+import Store
 import Wire
 
 extension AdminService {
@@ -40,7 +41,35 @@ extension AdminService {
             throw Failure(.unauthenticated, "a node's certificate allows backups of the node alone")
         }
         guard let method else { throw Failure(.unsupported, "no such method: \(name)") }
+        if !Self.methodsOfEveryLevel.contains(method) { try await expectServedLevel() }
         return try await dispatch(method, Incoming(service: self, body: body, caller: caller), terms: &terms)
+    }
+
+    /// What an administrator needs to bring a cluster to a level that is served. None of these methods proposes a
+    /// command that an old level does not know.
+    static let methodsOfEveryLevel: Set<AdminMethod> = [
+        // Status and verification.
+        .nodeIdentify, .nodeStatus, .nodeCertificates, .clusterFigures, .clusterRescan,
+        // Backup, and what a restoration asks of the former cluster.
+        .nodeBackup, .nodeBackupPiece, .nodeBackupEnd, .nodePosition, .nodeFence,
+        // Forming and members. A member is asked for its marks before it leaves.
+        .clusterForm, .clusterGenesis, .memberList, .memberAdd, .memberPromote, .memberRemove, .memberReplace,
+        .memberTransfer, .disclosureMark,
+        // Rebuild and restart.
+        .nodeRebuild, .nodeDrain, .nodeRestart,
+        // The upgrade, and the lists that it and the forming read first.
+        .clusterUpgrade, .catalogueList, .indexList,
+    ]
+
+    private func expectServedLevel() async throws(Failure) {
+        guard let stack = runtime.stack, !stack.store.level.isServed else { return }
+        // A state that still catches up, or that stands in for a damaged one, does not show the cluster's level.
+        try await barrier(stack)
+        let level = stack.store.level
+        guard !level.isServed else { return }
+        throw Failure(
+            .refused,
+            "the cluster is at level \(level), and this needs level \(Level.oldestServed); run `kho cluster upgrade`")
     }
 
     /// The first three methods need the certificate alone. Every other handler checks the caller's right in the state

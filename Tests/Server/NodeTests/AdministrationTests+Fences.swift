@@ -32,8 +32,7 @@ extension AdministrationTests {
         }
         try await with(voters: 1) { (world: World) async throws in
             let stack = try #require(world.runtime.stack)
-            try await world.succeed("cluster.genesis", .null)
-            try await world.succeed("cluster.upgrade", ["level": .int(Int64(Level.newest.rawValue))])
+            try await world.begin()
             for (code, isActive) in [("former", false), ("revoked", true)] {
                 let principal: Document = [
                     "agency": "ops", "code": .string(code), "role": "administrator", "active": .bool(isActive),

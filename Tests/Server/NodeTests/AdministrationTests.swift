@@ -56,6 +56,12 @@ import Wire
             _ = try answer.get()
         }
 
+        /// Begins the catalogue at the newest level.
+        func begin() async throws {
+            try await succeed("cluster.genesis", .null)
+            try await succeed("cluster.upgrade", [:])
+        }
+
         /// What is refused with, if it is.
         func code(_ method: String, _ body: Document = .null, as system: String = "admin") async throws -> ErrorCode? {
             if case let .failure(error) = try await answer(method, body, as: system) { error.code } else { nil }
@@ -136,7 +142,7 @@ import Wire
         let file = "/tmp/kho-audit-\(SystemRandom.uint64())"
         defer { unlink(file) }
         try await with(voters: 1, audit: file) { (world: World) async throws in
-            try await world.succeed("cluster.genesis", .null)
+            try await world.begin()
             func lines() throws -> [Substring] { try Files.text(file).split(separator: "\n").filter { $0.contains("\"method\"") } }
             let before = try lines().count
             let change: Document = ["kind": "agency", "document": ["code": "x"]]
@@ -160,7 +166,7 @@ import Wire
 
     @Test func oneActionIsExplainedFieldByField() async throws {
         try await with(voters: 1) { (world: World) async throws in
-            try await world.succeed("cluster.genesis", .null)
+            try await world.begin()
             func apply(_ kind: String, _ document: Document) async throws {
                 try await world.succeed("catalogue.apply", ["kind": .string(kind), "document": document])
             }
@@ -213,12 +219,12 @@ import Wire
         defer { unlink(key) }
         try Files.write(BackupKey().text, to: key)
         try await with(voters: 1) { (world: World) async throws in
-            try await world.succeed("cluster.genesis", .null)
+            try await world.begin()
             #expect(try await world.code("node.backup") == .refused)
         }
         try await with(voters: 1, backupKey: key) { (world: World) async throws in
             #expect(try await world.code("node.backup") == .refused)
-            try await world.succeed("cluster.genesis", .null)
+            try await world.begin()
             #expect(try await world.code("node.backup.piece", ["backup": 1, "piece": 0]) == .refused)
             let begun = try await world.answer("node.backup").get()
             let number = try #require(begun["backup"])
@@ -249,7 +255,7 @@ import Wire
         defer { unlink(key) }
         try Files.write(BackupKey().text, to: key)
         try await with(voters: 1, backupKey: key) { (world: World) async throws in
-            try await world.succeed("cluster.genesis", .null)
+            try await world.begin()
             if isBehind {
                 let replica: Replica = try world.service.stack().replica
                 replica.applyLane.stop()
@@ -263,7 +269,7 @@ import Wire
 
     @Test func theOnlyMemberRaisesTheAlarmForDamageAndServesOn() async throws {
         try await with(voters: 1) { (world: World) async throws in
-            try await world.succeed("cluster.genesis", .null)
+            try await world.begin()
             func isRaised() async throws -> Bool? {
                 try await world.answer("node.status").get()["alarms"]?.array?.contains("DAMAGED")
             }
@@ -280,7 +286,7 @@ import Wire
         defer { unlink(key) }
         try Files.write(BackupKey().text, to: key)
         try await with(voters: 1, backupKey: key) { (world: World) async throws in
-            try await world.succeed("cluster.genesis", .null)
+            try await world.begin()
             func begin() async throws -> Document { try #require(try await world.answer("node.backup", ["confirms": true]).get()["backup"]) }
             func isCounted() async throws -> Bool { try await world.answer("node.status").get()["backups"]?["ageSeconds"]?.int != nil }
             // One that is aborted frees the node at once.
@@ -315,7 +321,7 @@ import Wire
     /// An administrator whose right has gone is answered nothing and changes nothing.
     @Test func aFormerAdministratorIsRefusedEverything() async throws {
         try await with(voters: 1) { (world: World) async throws in
-            try await world.succeed("cluster.genesis", .null)
+            try await world.begin()
             func other(isActive: Bool) -> Document {
                 ["kind": "principal", "document": ["agency": "ops", "code": "other", "role": "administrator", "active": .bool(isActive)]]
             }

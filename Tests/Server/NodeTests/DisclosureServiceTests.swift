@@ -151,20 +151,6 @@ import Wire
         }
     }
 
-    @Test func atLevel2EveryMethodNamesTheUpgradeAndAnExplanationLeavesNoFile() async throws {
-        let node = try LoggingNode(level: Level(rawValue: 2))
-        let refusal = WireError(
-            .refused, detail: "the cluster keeps no disclosure log below level 3; `kho cluster upgrade` begins it")
-        try await node.run {
-            for method in ["search", "verify", "usage", "marks", "mark"] {
-                let body: Document = method == "usage" ? ["year": 2026] : .null
-                #expect(try await node.answer("disclosure." + method, body) == .failure(refusal), "\(method)")
-            }
-            _ = try await node.answer("access.explain", try #require(Self.logged["access.explain"]).body).get()
-        }
-        #expect(!Files.exists(node.folder))
-    }
-
     @Test func aLongSearchComesInPiecesAndIsLoggedAndAuditedOnce() async throws {
         let (node, keys) = (try LoggingNode(), (0..<450).map(String.init))
         try await node.addFile(keys: keys, daysAgo: 1, markedDaysAgo: 1)

@@ -19,13 +19,15 @@ final class LoggingNode {
     private let temporary: TemporaryFolder
     private var history: [(command: Command, daysAgo: Int64)]
     private var lastMark: DisclosureMark?
-    private var service: AdminService?
+    private let level: Level
+    private(set) var service: AdminService?
 
     private static let cluster = ClusterID(high: 5, low: 6)
     /// The first administrator of any catalogue.
     private static let admin = PrincipalID(2)
 
     init(level: Level = .newest) throws {
+        self.level = level
         temporary = try TemporaryFolder(prefix: "kho-logging")
         let genesis = Command.Genesis(
             clusterName: "thu", tokenKey: SystemRandom.bytes(32), agency: "ops", system: "admin")
@@ -62,7 +64,8 @@ final class LoggingNode {
         }
     }
 
-    /// Starts the node, gives it a dataset `dan` with a personal field, and stops it after `body`.
+    /// Starts the node, and stops it after `body`. At a level that is served it has a dataset `dan` with a personal
+    /// field.
     func run(_ body: () async throws -> Void) async throws {
         let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
         let runtime = try NodeRuntime(
@@ -79,7 +82,8 @@ final class LoggingNode {
         do {
             let field: Document = ["name": "number", "kind": "string", "sensitivity": "personal"]
             let dataset: Document = ["code": "dan", "owner": "ops", "class": "sharedOnRequest", "fields": [field]]
-            try await succeed("catalogue.apply", ["kind": "dataset", "document": dataset])
+            try await succeed("catalogue.list", ["kind": "agency"])
+            if level.isServed { try await succeed("catalogue.apply", ["kind": "dataset", "document": dataset]) }
             try await body()
         } catch { problem = error }
         service = nil

@@ -187,6 +187,8 @@ import Testing
         var keeping = try Self.page { $0.isDraining = true }.metrics
         keeping?.takesClients = true
         #expect(Readiness.reasons(keeping) == [])
+        keeping?.isServed = false
+        #expect(Readiness.reasons(keeping) == ["waits for kho cluster upgrade"])
         #expect(try reasons { $0.raft.id = NodeID(99) } == ["not a member"])
         #expect(try reasons { $0.stalenessMilliseconds = 9_999 } == ["9 s behind"])
         #expect(try reasons { $0.stalenessMilliseconds = nil } == ["not up to date yet"])

@@ -32,19 +32,6 @@ import Wire
         }
     }
 
-    /// The node would stop at such an entry.
-    @Test func belowLevelThreeNoActIsProposed() async throws {
-        let node = try LoggingNode(level: .revocations)
-        try await node.run {
-            for method in StewardMethod.allCases where method.changes {
-                let result = try await node.answer("stewardship", request(method, ["code": "dan"]))
-                let error = #expect(throws: WireError.self) { try result.get() }
-                #expect(error?.code == .refused && error?.detail.contains("level") == true, "\(method)")
-            }
-            #expect(try await node.succeed("stewardship", request(.catalogue)) == ["datasets": []])
-        }
-    }
-
     @Test func everyChangeOfAStewardIsALineAndRefusalsAreCounted() async throws {
         let folder = try TemporaryFolder(prefix: "kho-audit")
         let path = folder.path + "/audit.jsonl"

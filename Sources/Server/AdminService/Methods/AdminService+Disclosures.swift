@@ -152,11 +152,7 @@ extension AdminService {
     {
         let stack = try stack()
         if needsQuorum { try await barrier(stack) } else { await barrierIfPossible(stack) }
-        let level = try authorised(caller, stack) { view throws(StoreError) in view.catalogue.level }
-        guard level.logsDisclosures else {
-            throw Failure(
-                .refused, "the cluster keeps no disclosure log below level 3; `kho cluster upgrade` begins it")
-        }
+        try authorise(caller, stack)
         return stack
     }
 

@@ -20,6 +20,8 @@ struct NodeMetrics {
     var archive: ArchiveMetrics?
     /// The cluster that has fenced this one.
     var successor: ClusterID?
+    /// Whether the level of its state is served.
+    var isServed: Bool = true
 
     static func take(_ stack: ReplicaStack, _ runtime: NodeRuntime) async -> NodeMetrics {
         let status: ReplicaStatus = await stack.replica.currentStatus(), monitor: NodeMonitor = runtime.monitor
@@ -29,6 +31,6 @@ struct NodeMetrics {
             takesClients: stack.query != nil && !monitor.sendsClientsAway.load(ordering: .relaxed),
             isRefused: stack.adapter.isRefused,
             archive: stack.archiveStatus(status).map { ArchiveMetrics(status: $0, drill: stack.archive?.drill) },
-            successor: stack.fences.successor)
+            successor: stack.fences.successor, isServed: stack.store.level.isServed)
     }
 }

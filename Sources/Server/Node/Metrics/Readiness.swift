@@ -37,7 +37,7 @@ enum Readiness {
         switch status.stalenessMilliseconds {
         case nil: reasons.append("not up to date yet")
         case let age? where age > staleMillisecondsMax: reasons.append("\(age / 1_000) s behind")
-        default: break
+        default: if !metrics.isServed { return ["waits for kho cluster upgrade"] }
         }
         if !reasons.isEmpty, let shortage = status.shortage { reasons.append("\(shortage)") }
         return reasons

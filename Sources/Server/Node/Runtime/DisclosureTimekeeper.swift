@@ -20,7 +20,7 @@ struct DisclosureTimekeeper: Sendable {
     /// Waits until the cluster has confirmed a time, so that a start with a wrong clock resets no daily limit.
     func settle() async {
         let end: MonotonicTime = MonotonicTime.now().adding(milliseconds: Self.startMilliseconds)
-        while store.level.logsDisclosures, !compare(), .now() < end, await sleep(milliseconds: 10) {}
+        while store.level.isServed, !compare(), .now() < end, await sleep(milliseconds: 10) {}
     }
 
     /// Returns false if the loop has ended.

@@ -40,12 +40,18 @@ final class DisclosureUpkeep: Sendable {
         )
     }
 
+    /// Starts comparing the log's clock with the cluster's. That proposes nothing.
+    func startClock() {
+        let started = Task { await timekeeper.run() }
+        tasks.withLock { $0.append(started) }
+    }
+
+    /// Starts the marks and the work on files.
     func start() {
         let started = [
             Task { await watch() }, Task { await mark() }, Task { await tidy() }, Task { await checkFiles() },
-            Task { await timekeeper.run() },
         ]
-        tasks.withLock { $0 = started }
+        tasks.withLock { $0 += started }
     }
 
     /// Stops the upkeep, and does not wait: a replica that stops answers no proposal.
@@ -70,7 +76,7 @@ final class DisclosureUpkeep: Sendable {
         var told: DisclosureLog.Trouble?
         repeat {
             rounds.continuation.yield()
-            let trouble = store.level.logsDisclosures ? log.metrics.trouble : nil
+            let trouble = log.metrics.trouble
             guard trouble != told else { continue }
             told = trouble
             if let trouble {
@@ -89,8 +95,7 @@ final class DisclosureUpkeep: Sendable {
         // Kept between rounds, so that no file is read again for each refusal.
         var waiting: [DisclosureMark] = []
         for await _ in rounds.stream {
-            // A mark below the level would stop every node.
-            while !Task.isCancelled, store.level.logsDisclosures, let number = log.logThatLacksMarks {
+            while !Task.isCancelled, let number = log.logThatLacksMarks {
                 guard await isUpToDate(), case .success(let last) = lastMark(of: number) else { break }
                 waiting = Array(waiting.drop { $0.log != number || $0.previous != last?.position ?? .zero })
                 if waiting.isEmpty { waiting = await missingMarks(of: number, after: last) }
@@ -139,7 +144,7 @@ final class DisclosureUpkeep: Sendable {
             let time = try? store.withReadView { view throws(StoreError) in view.state.time.milliseconds }
             let today = LocalDay(at: min(log.now, time ?? 0, jumps.expiryTime))
             let done = await Blocking.run { [self] in
-                if store.level.logsDisclosures { expiry.noteRemoval(by: today, on: LocalDay(at: log.now)) }
+                expiry.noteRemoval(by: today, on: LocalDay(at: log.now))
                 return Result { () throws(DiskError) in try log.tidy(on: today, marks: marks) }
             }
             // `checkFiles` reports a folder or a file that is gone.
@@ -152,7 +157,7 @@ final class DisclosureUpkeep: Sendable {
     /// Looks for marked files that are missing.
     private func checkFiles() async {
         repeat {
-            guard store.level.logsDisclosures, store.damage == nil,
+            guard store.damage == nil,
                 let newest = try? store.withReadView({ view throws(StoreError) in try view.lastMarks() }),
                 let gaps = try? store.withReadView({ view throws(StoreError) in try view.gaps() })
             else { continue }

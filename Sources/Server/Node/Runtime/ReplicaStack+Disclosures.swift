@@ -57,7 +57,7 @@ extension ReplicaStack {
     /// Writes what was counted so far, and waits until the state here has its mark. True also if there was nothing to
     /// mark; false if the counts cannot be written, or the time is over.
     func markDisclosuresNow(within limit: Duration) async -> Bool {
-        guard store.level.logsDisclosures else { return true }
+        guard store.level.isServed else { return disclosures.logThatLacksMarks == nil }
         await query?.flushCounts()
         return await disclosureUpkeep.markNow(within: limit)
     }
@@ -73,7 +73,7 @@ extension ReplicaStack {
     /// Whether the node raises the alarm `DISCLOSURES`.
     var hasDisclosureAlarm: Bool {
         let metrics = disclosures.metrics
-        return store.level.logsDisclosures && (metrics.trouble != nil || metrics.wasBroken || gaps.isAlarm)
+        return store.level.isServed && (metrics.trouble != nil || metrics.wasBroken || gaps.isAlarm)
     }
 
     func disclosureStatus(_ configuration: NodeConfiguration) -> NodeStatus.Disclosures {

@@ -15,6 +15,7 @@ import Replica
 import SegmentLog
 import Stewardship
 import Store
+import Synchronization
 import Threads
 import Transport
 
@@ -39,7 +40,7 @@ final class ReplicaStack: AdministeredStack {
     let gaps: GapLedger
     let fences: FenceKeeper
     private let jumps: JumpKeeper
-    private let indexBuilder: IndexBuilder
+    let indexBuilder: IndexBuilder
     let rescan = RescanJob()
     let backup = BackupJob()
     let backups: BackupLedger
@@ -49,6 +50,7 @@ final class ReplicaStack: AdministeredStack {
     /// Nil unless the node archives.
     let archive: ArchiveLane?
     private let logger: Logger
+    private let proposers: Mutex<Task<Void, Never>?> = Mutex(nil)
 
     /// Bytes by which the state can grow on a full disk before it needs the reserve: some dozen changes of rights
     /// between two checkpoints.
@@ -242,18 +244,12 @@ final class ReplicaStack: AdministeredStack {
         replica.start()
         jumps.start(store: store, replica: replica, logger: logger)
         archive?.start()
-        if query == nil { indexBuilder.start() }
-        disclosureUpkeep.start()
-        gaps.start()
-        rewrites.start()
+        disclosureUpkeep.startClock()
+        proposers.withLock { $0 = Task { await runProposers(logger: logger) } }
         let others = replica.membership.members.map(\.id).filter { $0 != place.node }
-        let fenceLogger = FenceLogger(store: store, replica: replica)
         await fences.start(
             query: query, others: others, tell: { [adapter] in adapter.sendToAll($0) },
-            call: { [adapter, fences] in
-                adapter.callPredecessors()
-                fenceLogger.log(fences.ownStatements)
-            })
+            call: { [adapter] in adapter.callPredecessors() })
         if let query, let address = configuration.listen.client {
             guard let listen = Endpoint(address) else { throw .listen(service: "clients", address: address, reason: "not host:port") }
             await disclosureUpkeep.timekeeper.settle()
@@ -265,6 +261,9 @@ final class ReplicaStack: AdministeredStack {
 
     /// Clients first, then the disclosure log, the archive, the replica with a last checkpoint, and the peers.
     func stop() async {
+        let starter = proposers.withLock { $0.take() }
+        starter?.cancel()
+        await starter?.value
         await fences.stop()
         indexBuilder.stop()
         await query?.stop()
