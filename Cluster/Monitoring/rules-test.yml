@@ -49,7 +49,7 @@ tests:
           - exp_labels: {severity: warning, job: kho, instance: n3}
             exp_annotations:
               summary: n3 runs but is not ready
-              cause: it knows no leader, is draining, is far behind, or its state is damaged; its page /readyz says which
+              cause: it knows no leader, is draining, far behind or damaged, or waits for an upgrade; /readyz says which
               command: kho node status n3
 
   - name: a node that is down

@@ -18,7 +18,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: "{{ $labels.instance }} runs but is not ready"
-          cause: it knows no leader, is draining, is far behind, or its state is damaged; its page /readyz says which
+          cause: it knows no leader, is draining, far behind or damaged, or waits for an upgrade; /readyz says which
           command: "kho node status {{ $labels.instance }}"
 
       - alert: KhoNoLeader

@@ -62,8 +62,8 @@ fill_cluster() {
         kho context add owner --endpoints q1.kho.example --ca certificates/ca.crt \
             --cert certificates/owner.crt --cert-key certificates/owner.key &&
         kho apply -f "$example/agencies.yaml" &&
-        kho dataset apply -f "$example/dataset.yaml" &&
-        kho agreement apply -f "$example/agreements.yaml" &&
+        kho apply -f "$example/dataset.yaml" &&
+        kho apply -f "$example/agreements.yaml" &&
         kho agreement approve tt-2026-015 &&
         eventually kho import ho-kinh-doanh --file "$example/records.csv" --context owner
 }
