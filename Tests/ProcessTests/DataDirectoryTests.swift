@@ -32,21 +32,10 @@ extension ProcessTests {
         #expect(shown.contains("\"data\": \"data\""), "\(shown)")
         #expect(shown.contains("\"dataDirectory\": \"\(node.dataFolder)\""), "\(shown)")
 
-        // What a configuration has found by itself is nobody's by the working directory.
+        // Data in the working directory is not taken, and no new directory is made in its place.
         try #require(rename(node.dataFolder, elsewhere + "/data") == 0)
-        #expect(try await small.trial(in: elsewhere, ["--existing"]).status == 75)
-
-        // The first release took paths from the folder in which it was started. A copy of the file may lie there.
-        try #require(unlink(elsewhere + "/data/anchored") == 0)
-        let text = try Files.text(node.configuration)
-        for copy in [nil, text, text.replacing("n1.crt", with: "removed.crt")] {
-            if let copy { try Files.write(copy, to: elsewhere + "/copy.toml") }
-            let old = try await small.trial(in: elsewhere, ["--existing"])
-            #expect(old.status == 0 && old.errors.contains("write data = \"\(elsewhere)/data\""), "\(old.errors)")
-        }
-        // With another certificate the file is another node's.
-        try Files.write(text.replacing("n1.crt", with: "admin.crt"), to: elsewhere + "/copy.toml")
-        #expect(try await small.trial(in: elsewhere, ["--existing"]).status == 75)
+        let old = try await small.trial(in: elsewhere)
+        #expect(old.status == 78 && old.errors.contains("write data = \"\(elsewhere)/data\""), "\(old.errors)")
         #expect(!Files.exists(node.dataFolder))
     }
 

@@ -149,8 +149,6 @@ import Testing
         let (first, second) = (try StartedFolder(), try StartedFolder())
         try first.expect(first.start())
         try first.expect(first.run("stop", first.path))
-        // As a release without anchors has left it.
-        #expect(unlink(first.path + "/n1/data/anchored") == 0)
         func identities(_ user: StartedFolder) throws -> [[UInt8]] {
             try ["n1", "q1"].map { try Files.bytes("\(user.path)/\($0)/data/identity") }
         }

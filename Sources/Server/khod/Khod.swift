@@ -43,7 +43,7 @@ struct Khod: ParsableCommand {
         do throws(ConfigurationError) { configuration = try NodeConfiguration.load(config) } catch {
             throw ExitCode(NodeProcess.refuse(error))
         }
-        for warning in configuration.warnings + configuration.disclosureWarnings + configuration.archiveWarnings + configuration.volumeWarnings {
+        for warning in configuration.disclosureWarnings + configuration.archiveWarnings + configuration.volumeWarnings {
             NodeProcess.sayWarning(warning)
         }
         do throws(NodeError) {

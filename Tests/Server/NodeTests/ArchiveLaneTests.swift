@@ -139,7 +139,7 @@ import Testing
 
     @Test func theKeyMayBeACredential() throws {
         var node = try parse("backup.key = 'credential:backup.key'")
-        node.findPaths(of: temporary.path + "/key", namesAudit: false, namesDisclosures: false)
+        try node.findPaths(of: temporary.path + "/key", namesAudit: false, namesDisclosures: false)
         let folder = getenv("CREDENTIALS_DIRECTORY").map { String(cString: $0) } ?? SystemdCredential.serviceFolder
         #expect(node.backupKey == folder + "/backup.key")
         for name in ["", "../key"] {

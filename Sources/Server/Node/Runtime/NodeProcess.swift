@@ -31,7 +31,7 @@ package enum NodeProcess {
         // A file that reaches its limit is an error of the call that writes, not the end of the process.
         signal(SIGXFSZ, SIG_IGN)
         var configuration: NodeConfiguration
-        do throws(ConfigurationError) { configuration = try NodeConfiguration.load(path) } catch {
+        do throws(ConfigurationError) { configuration = try NodeConfiguration.load(path, isStandalone: isStandalone) } catch {
             return refuse(error)
         }
         configuration.knownLevel = knownLevel
@@ -49,7 +49,7 @@ package enum NodeProcess {
             handler.logLevel = level
             return handler
         }
-        for warning in configuration.warnings + configuration.volumeWarnings { logger.warning("\(warning)") }
+        for warning in configuration.volumeWarnings { logger.warning("\(warning)") }
         boundConnections(&configuration, logger)
         let end = End()
         let loops = NodeLoops.system(clients: configuration.bounds.clientLoops)

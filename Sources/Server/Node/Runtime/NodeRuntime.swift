@@ -76,8 +76,6 @@ final class NodeRuntime: AdministeredNode {
                     metadata: ["error": "\(error)"])
             }
         } catch { throw .file(error) }
-        // Before the identity is saved, which syncs the directory.
-        configuration.anchorData()
         try identity.begin(in: configuration.data)
         state = Mutex(State(identity: identity))
     }

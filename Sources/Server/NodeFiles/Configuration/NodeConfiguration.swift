@@ -94,10 +94,6 @@ package struct NodeConfiguration: Equatable, Sendable {
     package var knownLevel = Level.newest
     /// The file that this process was started with. No key of the file.
     package var filePath: String?
-    /// Whether `data` was found only by way of the working directory. No key of the file.
-    var isDataByWorkingDirectory = false
-    /// What does not keep the node from starting, and should be changed in the file.
-    package var warnings: [String] = []
 }
 
 extension NodeConfiguration {
@@ -194,7 +190,10 @@ extension NodeConfiguration {
     /// Reads the file of this path. Its relative paths begin at its folder (`ConfigurationFolder`), for every program that reads it.
     ///
     /// - Parameter asWritten: leaves the paths as the file has them, for showing it.
-    package static func load(_ path: String, asWritten: Bool = false) throws(ConfigurationError) -> NodeConfiguration {
+    /// - Parameter isStandalone: whether the file is of `kho start`; the working directory is then not looked at.
+    package static func load(
+        _ path: String, asWritten: Bool = false, isStandalone: Bool = false
+    ) throws(ConfigurationError) -> NodeConfiguration {
         let text: String
         do {
             text = try FileAccess.text(path)
@@ -204,8 +203,9 @@ extension NodeConfiguration {
         let file = try TOMLFile(parsing: text, name: path).expanded()
         var configuration = try NodeConfiguration(file)
         if !asWritten {
-            configuration.findPaths(
-                of: path, namesAudit: file["audit"] != nil, namesDisclosures: file["disclosures.folder"] != nil)
+            try configuration.findPaths(
+                of: path, namesAudit: file["audit"] != nil, namesDisclosures: file["disclosures.folder"] != nil,
+                isStandalone: isStandalone)
         }
         return configuration
     }

@@ -54,7 +54,7 @@ package struct EncryptionCheck: Sendable {
     }
 
     /// The reader of a finding does not know the node's working directory.
-    private static func absolute(_ path: String) -> String {
+    static func absolute(_ path: String) -> String {
         guard !path.hasPrefix("/"), let folder = Volume.resolved(".") else { return path }
         return (folder == "/" ? "" : folder) + "/" + path
     }
