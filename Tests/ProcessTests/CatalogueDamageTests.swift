@@ -25,15 +25,18 @@ extension ProcessTests {
         try await members.succeed(["cluster", "verify"])
     }
 
+    /// The values of the first level have no checksums, so only a comparison finds the damage.
     @Test func aDisputeFailsHealthVerifyAndUpgradeUntilANodeIsRebuilt() async throws {
-        let members = try await Members(storage: 1, founders: 1, older: ["n1", "n2"])
+        let members = try await Members(storage: 1, founders: 1, older: ["n1", "n2"], level: .first)
         defer { members.end() }
         let cluster: LocalCluster = members.cluster
         for name in ["n1", "n2"] {
             #expect(cluster.stop(name) == 0)
             try cluster.start(name)
         }
-        try await damageCatalogue(of: "n2", members)
+        try await members.succeed(["cluster", "verify", "--quick"])
+        // The first administrator's agency.
+        #expect(try rot("operations", at: try #require(cluster.node("n2"))) > 0)
         for command in [["verify"], ["upgrade", "--yes"]] {
             let refused = try cluster.run(["cluster"] + command)
             #expect(refused.status == 2)
@@ -45,17 +48,6 @@ extension ProcessTests {
         let health = try cluster.run(["cluster", "health"])
         #expect(health.status == 2)
         #expect(health.output.contains("n2 DISPUTED"))
-        for (name, isSound) in [("n1", true), ("n2", false)] {
-            // A running node has its catalogue in memory.
-            #expect(cluster.stop(name) == 0)
-            try cluster.start(name)
-            let folder: String = cluster.folder + "/catalogue-" + name
-            try await members.succeed([
-                "catalogue", "export", "--to", folder, "--admin-endpoints", members.address(name),
-            ])
-            let texts: [String] = Files.names(in: folder).compactMap { try? Files.text(folder + "/" + $0) }
-            #expect(texts.joined().contains("canary-agency") == isSound)
-        }
         try await members.succeed(["node", "rebuild", "n2", "--yes"])
         #expect(try !cluster.run(["cluster", "health"]).output.contains("DISPUTED"))
         try await members.succeed(["cluster", "upgrade", "--yes"])

@@ -4,14 +4,14 @@ import Records
 import TestSupport
 import Testing
 
-/// A node's disclosure log, from the upgrade that begins it.
+/// A node's disclosure log.
 extension ProcessTests {
-    @Test func theDisclosureLogBeginsWithTheUpgradeAndOutlivesKillsAndChangedFiles() async throws {
+    @Test func theDisclosureLogOutlivesKillsAndChangedFiles() async throws {
         try await awayFromMidnight()
         let small = try SmallCluster(
             configuration: "[storage]\nsegment_size = \"16MiB\"\nlow_space = \"1MiB\"\n", hasMetrics: true)
         defer { small.end() }
-        let (cluster, storage, query) = (small.cluster, try small.storage, try small.query)
+        let (cluster, query) = (small.cluster, try small.query)
         let folder = query.folder + "/disclosures"
         func read() async throws { try await small.succeed(["get", "dan", "KEY-1"], as: "app") }
         func health(says text: String) async throws {
@@ -21,7 +21,7 @@ extension ProcessTests {
                 return last.contains(text)
             }
         }
-        func restart(_ node: LocalCluster.Node, meanwhile: () throws -> Void = {}) throws {
+        func restart(_ node: LocalCluster.Node, meanwhile: () throws -> Void) throws {
             #expect(cluster.stop(node.name) == 0)
             try meanwhile()
             try cluster.start(node.name)
@@ -32,37 +32,11 @@ extension ProcessTests {
                 .map(\.output)
         }
 
-        // Level 2 leaves nothing on the disk.
         try cluster.makeConsumer(agency: "so", system: "app", name: "app")
-        for node in cluster.nodes { try cluster.start(node.name, arguments: ["--known-level", "2"]) }
         try await small.form()
         try Files.write(Self.citizens, to: small.folder + "/register.yaml")
-        try await small.succeed(["apply", "-f", small.folder + "/register.yaml"])
+        try await small.succeed(["apply", "--yes", "-f", small.folder + "/register.yaml"])
         try await small.succeed(["put", "dan", "KEY-1", "number=NO-1"], as: "app")
-        try await read()
-        for words in [["search"], ["verify"], ["report", "2026"], ["marks", "2026"]] {
-            let early = try cluster.run(["disclosure"] + words)
-            #expect(early.status == 1 && early.output.isEmpty, "\(early.output)")
-            #expect(
-                early.errors.contains("kho cluster upgrade") && !early.errors.contains("warning"), "\(early.errors)")
-        }
-        try restart(query) {
-            #expect(!Files.exists(folder))
-            try Files.write("", to: folder)
-        }
-        try restart(storage)
-        // The query node alone answers health, but without the voter an upgrade ends for lack of a quorum.
-        try await small.succeed(["node", "status", storage.adminAddress])
-
-        try await health(says: "n2 cannot write its disclosure log")
-        let refused = try cluster.run(["cluster", "upgrade", "--yes"])
-        #expect(refused.status == 2 && refused.errors.contains("\(folder) cannot be written"), "\(refused.errors)")
-        FileAccess.removeTree(folder)
-        try await health(says: "the log begins with kho cluster upgrade")
-        try await wait(for: "the upgrade", seconds: 30, saying: { "" }) {
-            let upgrade = try cluster.run(["cluster", "upgrade", "--yes"])
-            return upgrade.status == 0 && upgrade.errors.contains("level \(Level.newest) begins the disclosure log")
-        }
 
         // The line of an answer outlives a kill, and gets its mark from the file.
         try await read()

@@ -2,14 +2,14 @@ import Core
 import Harness
 import Testing
 
-/// A cluster whose nodes come from the first release, as an administrator upgrades it by commands.
+/// A cluster whose nodes come from the last release, as an administrator upgrades it by commands.
 extension ProcessTests {
     @Test func aClusterInUseIsUpgradedWhenSomebodySaysSo() async throws {
         let members = try await Members(storage: 1, founders: 1, older: ["n1", "n2"])
         defer { members.end() }
-        let cluster = members.cluster, newest = Int64(Level.newest.rawValue)
+        let cluster = members.cluster, last = Level.oldestServed, newest = Int64(Level.newest.rawValue)
         let nothing = try cluster.run(["cluster", "upgrade", "--yes"])
-        #expect(nothing.status == 0 && nothing.errors.contains("no level above 0"), "\(nothing.errors)")
+        #expect(nothing.status == 0 && nothing.errors.contains("no level above \(last)"), "\(nothing.errors)")
         let objects = cluster.folder + "/objects.yaml"
         try Files.write(
             """
@@ -33,10 +33,10 @@ extension ProcessTests {
         // A cluster in use keeps its way back until somebody says otherwise.
         let forming = ["init", "--nodes", members.address("n1"), "--query", members.address("n2")]
         let again = try cluster.run(forming)
-        #expect(again.status == 0 && again.errors.contains("stays at level 0 of \(newest)"), "\(again.errors)")
-        #expect(try cluster.command(["cluster", "status"]).contains("level 0 of \(newest): kho cluster upgrade"))
+        #expect(again.status == 0 && again.errors.contains("stays at level \(last) of \(newest)"), "\(again.errors)")
+        #expect(try cluster.command(["cluster", "status"]).contains("level \(last) of \(newest): kho cluster upgrade"))
         let asked = try cluster.run(["cluster", "upgrade"])
-        #expect(asked.status == 64 && asked.errors.contains("level 0 to \(newest)"), "\(asked.errors)")
+        #expect(asked.status == 64 && asked.errors.contains("level \(last) to \(newest)"), "\(asked.errors)")
         #expect(try cluster.command(["cluster", "upgrade", "--yes", "-o", "json"]).contains("\"level\": \(newest)"))
         #expect(try cluster.command(["cluster", "status"]).split(separator: "\n")[0].hasSuffix("  level \(newest)"))
     }

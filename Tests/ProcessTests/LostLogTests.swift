@@ -7,18 +7,28 @@ import Testing
 
 /// Answers about the past after lost disks, lost files and restorations.
 extension ProcessTests {
-    /// A formed cluster with one record, which nobody has read.
-    private func register(knownLevel: String = "4") async throws -> SmallCluster {
+    /// A cluster whose storage node can make backups. It is not formed yet.
+    private func unformed() async throws -> SmallCluster {
         try await awayFromMidnight()
         let small = try SmallCluster(configuration: "[storage]\nsegment_size = \"16MiB\"\nlow_space = \"1MiB\"\n")
         do {
             let (key, file) = (small.folder + "/backup.key", try small.storage.configuration)
             try small.cluster.command(["node", "backup-key", key])
             try Files.write(try Files.text(file) + "\n[backup]\nkey = \"\(key)\"\n", to: file)
+        } catch {
+            small.end()
+            throw error
+        }
+        return small
+    }
+
+    /// A formed cluster with one record, which nobody has read.
+    private func register() async throws -> SmallCluster {
+        let small = try await unformed()
+        do {
             try small.cluster.makeConsumer(agency: "so", system: "app", name: "app")
-            for name in ["n1", "n2"] { try small.cluster.start(name, arguments: ["--known-level", knownLevel]) }
             try await small.form()
-            try await small.apply(knownLevel == "2" ? Self.citizens : Self.listedCitizens)
+            try await small.apply(Self.listedCitizens)
             try await small.succeed(["put", "dan", "KEY-1", "number=NO-1"], as: "app")
         } catch {
             small.end()
@@ -96,34 +106,32 @@ extension ProcessTests {
         }
     }
 
-    @Test func aNodeThatIsLostBeforeItsFirstMarkIsAGapAtLevel3AndAfterTheUpgrade() async throws {
-        let small = try await register(knownLevel: "3")
+    @Test func aNodeThatIsLostBeforeItsFirstMarkIsAGap() async throws {
+        let small = try await register()
         defer { small.end() }
         small.cluster.kill("n2")
         try await small.expect(Self.record + ["--timeout", "3s"], 2, "not every log was checked")
         try await small.succeed(["member", "remove", "n2", "--yes"])
         try await small.expect(Self.answer, 2, "n2 was removed or lost")
-        try await small.expect(Self.record, 1, "kho cluster upgrade")
-        small.cluster.kill("n1")
-        try small.cluster.start("n1")
-        try await small.succeed(["cluster", "upgrade", "--yes"])
         try await small.expect(Self.record, 0, "n2 was removed or lost")
         try await small.succeed(Self.verify)
         try await small.expect(Self.answer, 2, "n2 was removed or lost")
     }
 
     @Test func aRestorationToALevelWithoutTheLogIsToldThenAndLater() async throws {
-        let small = try await register(knownLevel: "2")
+        let small = try await unformed()
         defer { small.end() }
         let (storage, backup) = (try small.storage, small.folder + "/old.kho")
+        try small.cluster.start("n1", arguments: ["--known-level", "2"])
+        try await small.succeed(["init", "--nodes", storage.adminAddress])
         try await small.succeed(["node", "backup", "n1", backup])
         small.cluster.killAll()
         FileAccess.removeTree(storage.dataFolder)
-        try await small.expect(
-            ["node", "restore", backup, "--key", small.folder + "/backup.key", "--config", storage.configuration], 0,
-            "level 2, which logs no reads")
+        let key = ["--backup-key", small.folder + "/backup.key"]
+        try await small.succeed(["node", "restore", backup, "--config", storage.configuration] + key)
         try small.cluster.start("n1")
         try await small.succeed(["cluster", "upgrade", "--yes"])
+        try await small.apply(Self.listedCitizens)
         try await small.expect(Self.answer, 2, "a level without the disclosure log")
         try await small.expect(Self.verify, 0, "a level without the disclosure log")
         try await small.expect(["audit"], 2, "a level without the disclosure log")

@@ -9,18 +9,21 @@ import Testing
 extension ProcessTests {
     /// Storage nodes from `n1` on and a query node behind them; the storage nodes behind the founders wait for a place.
     @Processes final class Members: OwnCluster {
-        /// - Parameter older: nodes of the first release, which know no later level.
-        init(_ configuration: String = "", storage: Int = 4, founders: Int = 3, older: [String] = []) async throws {
+        /// - Parameter older: nodes that know no later level than `level`.
+        init(
+            _ configuration: String = "", storage: Int = 4, founders: Int = 3, older: [String] = [], level: Level = .oldestServed
+        ) async throws {
             try super.init(name: "members")
             cluster.placement = { _ in .init(metricsPort: HeldPort.forGood(1)[0]) }
             let consensus = "\n[consensus]\ntick_milliseconds = 20\n"
             try makeNodes(storage: storage, query: 1, configuration: consensus + configuration)
-            for node in cluster.nodes { try cluster.start(node.name, arguments: older.contains(node.name) ? Self.older : []) }
+            for node in cluster.nodes { try cluster.start(node.name, arguments: older.contains(node.name) ? ["--known-level", "\(level)"] : []) }
             let addresses = (1...founders).map { address("n\($0)") }.joined(separator: ",")
             _ = try await succeed(["init", "--nodes", addresses, "--query", address("n\(storage + 1)")])
         }
 
-        static let older = ["--known-level", "0"]
+        /// Makes `khod` a node of the last release.
+        static let older = ["--known-level", "\(Level.oldestServed)"]
 
         /// Asks whichever node can answer.
         func call(_ method: String, _ body: Document) async throws -> Document {

@@ -5,18 +5,11 @@ import Records
 import Testing
 
 extension ProcessTests {
-    /// A cluster begins at level 2, where the released verbs must go on working, and is then upgraded.
     @Test func stewardsTakeARequestFromTheSearchToAPause() async throws {
-        let members = try await Members(storage: 1, founders: 1, older: ["n1", "n2"])
+        let members = try await Members(storage: 1, founders: 1)
         defer { members.end() }
         let office = try StewardsOffice(members.cluster)
-        for name in ["n2", "n1"] {
-            #expect(members.cluster.stop(name) == 0)
-            try members.cluster.start(name)
-        }
-        try await Self.patience("level 2") { (try? await members.call("cluster.upgrade", ["level": 2])) != nil }
-        try office.belowLevel3()
-        try await members.succeed(["cluster", "upgrade", "--yes"])
+        try office.register()
         try office.prepare()
         let code = try office.findAndPropose()
         try office.narrowAndRead(code)
@@ -69,7 +62,7 @@ extension ProcessTests {
         try #require(JSONReader.document(Array(result.output.utf8), file: "kho")["objects"]?.array?.first)
     }
 
-    func belowLevel3() throws {
+    func register() throws {
         let fields = ["name", "commune", "capital"].map { "{name: \($0), kind: string, sensitivity: internal}" }
         let dataset = "kind: data, owner: so, class: sharedOnRequest, fields: [\(fields.joined(separator: ", "))]"
         let objects = """
@@ -80,16 +73,8 @@ extension ProcessTests {
             - {kind: principal, agency: thue, code: tax}
             - {code: ho, name: Hộ kinh doanh, \(dataset)}
             - {code: kin, name: Hộ kinh doanh kín, \(dataset)}
-            - {kind: agreement, code: old, dataset: ho, consumer: thue/tax, actions: [get], fields: [name], purpose: p}
             """
-        try kho("apply", "-f", file(objects))
-        try kho("agreement", "suspend", "old", "--reason", "r", status: 1, says: "the same command without --reason")
-        let suspended = try object(kho("agreement", "suspend", "old", "-o", "json"))
-        #expect(suspended.members?.map(\.name) == ["kind", "code", "effect", "lines", "index"])
-        try kho("agreement", "approve", "old", says: "granted fields: name\n")
-        #expect(try kho("agreement", "revoke", "old", "--dry-run").output.contains("nothing was applied"))
-        try kho("dataset", "review", "ho", status: 1, says: "kho cluster upgrade")
-        try kho("agreement", "revoke", "old")
+        try kho("apply", "--yes", "-f", file(objects))
     }
 
     func prepare() throws {

@@ -10,7 +10,8 @@ extension ProcessTests {
         let members = try await Members(storage: 3, older: ["n3"])
         defer { members.end() }
         let cluster = members.cluster
-        #expect(try await level(members) == 0)
+        let last = Level.oldestServed
+        #expect(try await level(members) == Int64(last.rawValue))
         // The older one may have been elected, and it knows nothing that could be refused. Who stops hands the lead on.
         #expect(cluster.stop("n3") == 0)
         try cluster.start("n3", arguments: Members.older)
@@ -22,11 +23,9 @@ extension ProcessTests {
                 return said.contains(text)
             }
         }
-        // At the first level the catalogue takes what an older node takes too.
-        _ = try await members.call("catalogue.apply", ["kind": "agency", "document": ["code": "a"]])
         // Until every node has been met, the refusal says that.
-        try await refuses("n3 knows levels up to 0")
-        #expect(await refusal(["without": ["n3"]]).contains("n3 knows levels up to 0"))
+        try await refuses("n3 knows levels up to \(last)")
+        #expect(await refusal(["without": ["n3"]]).contains("n3 knows levels up to \(last)"))
         #expect(cluster.stop("n3") == 0)
         try await refuses("n3 does not answer")
         #expect(await refusal(["without": ["n2", "n3"]]).contains("leaves 1 of 3 voters"))
@@ -39,7 +38,7 @@ extension ProcessTests {
         try cluster.start("n3", arguments: Members.older)
         let audit = (cluster.node("n1")?.dataFolder ?? "") + "/audit.jsonl"
         try await ProcessTests.patience("n3 to be refused") {
-            try Files.text(audit).contains("n3 knows level 0, the cluster is at level \(Level.newest)")
+            try Files.text(audit).contains("n3 knows level \(last), the cluster is at level \(Level.newest)")
         }
         _ = cluster.stop("n3")
         try cluster.start("n3")
@@ -61,28 +60,9 @@ extension ProcessTests {
         try await members.call("node.status", .null)["level"]?.int
     }
 
-    @Test func deletingAFieldBelowLevel4WarnsThatItsValuesStay() async throws {
-        let members = try await Members(storage: 1, founders: 1, older: ["n1"])
-        defer { members.end() }
-        func apply(_ kind: Document, _ document: Document) async throws -> [Document] {
-            let changes: Document = ["changes": [["kind": kind, "document": document, "yes": true]]]
-            return try await members.call("catalogue.change", changes)["objects"]?.array?[0]["warnings"]?.array ?? []
-        }
-        let fields: [Document] = ["a", "b", "c"].map { ["name": $0, "kind": "string", "sensitivity": "public"] }
-        _ = try await apply("agency", ["code": "a"])
-        _ = try await apply("principal", ["agency": "a", "code": "sys"])
-        _ = try await apply("dataset", ["code": "d", "owner": "a", "class": "open", "fields": .array(fields)])
-        try members.cluster.makeConsumer(agency: "a", system: "sys", name: "owner")
-        try members.cluster.command(["put", "d", "1", "b=x"], as: "owner")
-        let warnings: [Document] = try await apply("dataset", ["code": "d", "removed": ["b", "c"]])
-        #expect(warnings.count == 1)
-        #expect(warnings.first?.string?.hasPrefix("at level 0 the values of field b of d are only hidden") == true)
-    }
-
     @Test func anApplyChangesAllOrNothingAndSaysWhat() async throws {
         let members = try await Members(storage: 1, founders: 1)
         defer { members.end() }
-        _ = try await members.call("cluster.upgrade", [:])
         func change(_ changes: [Document], dryRun: Bool = false) async throws -> Document {
             try await members.call(
                 "catalogue.change", ["changes": .array(changes), "dryRun": .bool(dryRun)])

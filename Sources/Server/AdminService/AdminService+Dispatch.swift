@@ -57,11 +57,12 @@ extension AdminService {
         .memberTransfer, .disclosureMark,
         // Rebuild and restart.
         .nodeRebuild, .nodeDrain, .nodeRestart,
-        // The upgrade, and the lists that it and the forming read first.
-        .clusterUpgrade, .catalogueList, .indexList,
+        // The upgrade, and the list that it and the forming read first.
+        .clusterUpgrade, .catalogueList,
     ]
 
-    private func expectServedLevel() async throws(Failure) {
+    /// Throws below `Level.oldestServed`.
+    func expectServedLevel() async throws(Failure) {
         guard let stack = runtime.stack, !stack.store.level.isServed else { return }
         // A state that still catches up, or that stands in for a damaged one, does not show the cluster's level.
         try await barrier(stack)

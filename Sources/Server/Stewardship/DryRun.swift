@@ -60,15 +60,6 @@ struct DryRun: Sendable {
     private static func split(
         _ request: StewardCommand, in catalogue: Catalogue
     ) throws(StewardError) -> (command: StewardCommand, seen: String?) {
-        // The state machine of level 3 can only call it an unknown member.
-        if request.verb == .approve, request.document["actions"] != nil, !catalogue.level.guardsDecisions {
-            let detail: String = "this needs level \(Level.four); kho cluster upgrade raises the level"
-            throw .refused(WireError(.refused, path: "actions", detail: detail))
-        }
-        if let member = request.document.memberOfLevelSeven, catalogue.level < .seven {
-            let detail: String = "this needs level \(Level.seven); kho cluster upgrade raises the level"
-            throw .refused(WireError(.refused, path: member, detail: detail))
-        }
         guard request.verb.takesSeen, request.document.members != nil else { return (request, nil) }
         let seen: Document = request.document["seen"] ?? .null
         guard seen == .null || seen.string != nil else { throw .invalid("seen", "expected a text") }
@@ -76,9 +67,7 @@ struct DryRun: Sendable {
         command.document = request.document.removing("seen")
         if request.verb.members.contains(.lift) { command.document = command.document.removing("lift") }
         // A suspension may come between this check and the entry.
-        if seen != .null || command.narrows, catalogue.level.guardsDecisions {
-            command.policyIndex = catalogue.policyIndex
-        }
+        if seen != .null || command.narrows { command.policyIndex = catalogue.policyIndex }
         return (command, seen.string)
     }
 }

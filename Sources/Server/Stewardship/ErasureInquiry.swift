@@ -21,7 +21,6 @@ struct ErasureInquiry: Sendable {
         guard let dataset = catalogue.dataset(code: question.dataset), let principal = catalogue.principal(caller),
             AccessPlan.compile(for: principal, dataset: dataset, in: catalogue, at: time).isOwner
         else { throw .refused(.onlyOwnerErases) }
-        guard catalogue.level.knowsErasures else { throw .refused(.erasureNeedsLevel) }
         terms.time = time.milliseconds
         terms.isLogged = dataset.keySensitivity >= .personal || !dataset.personalFields.isEmpty
         if dataset.keepsChanges {

@@ -136,7 +136,7 @@ struct SeenAgreements {
         return .object(members)
     }
 
-    /// The group of an agreement or an expansion. Releases up to 0.7.0 take a whole group for an agency.
+    /// The group of an agreement or an expansion. A whole group is also named as `consumerAgency`.
     func group(in agreement: Agreement) -> [Document.Member] {
         guard let group = catalogue.group(of: agreement) ?? agreement.membership.flatMap({ catalogue.group($0.group) })
         else {

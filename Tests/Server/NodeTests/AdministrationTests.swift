@@ -109,6 +109,8 @@ import Wire
         if let problem { throw problem }
     }
 
+    private static let backup: Document = BackupRequest().document
+
     private static let looks: [(method: String, body: Document)] = [
         ("node.status", .null), ("cluster.figures", .null), ("cluster.rescan", ["begin": true]), ("member.list", .null),
         ("dataset.quality", ["dataset": "d"]),
@@ -220,15 +222,15 @@ import Wire
         try Files.write(BackupKey().text, to: key)
         try await with(voters: 1) { (world: World) async throws in
             try await world.begin()
-            #expect(try await world.code("node.backup") == .refused)
+            #expect(try await world.code("node.backup", Self.backup) == .refused)
         }
         try await with(voters: 1, backupKey: key) { (world: World) async throws in
-            #expect(try await world.code("node.backup") == .refused)
+            #expect(try await world.code("node.backup", Self.backup) == .refused)
             try await world.begin()
             #expect(try await world.code("node.backup.piece", ["backup": 1, "piece": 0]) == .refused)
-            let begun = try await world.answer("node.backup").get()
+            let begun = try await world.answer("node.backup", Self.backup).get()
             let number = try #require(begun["backup"])
-            #expect(try await world.code("node.backup") == .throttled)
+            #expect(try await world.code("node.backup", Self.backup) == .throttled)
             let first = try await world.reply("node.backup.piece", ["backup": number, "piece": 0])
             #expect(first.attachment.starts(with: Array("KHOBACK1".utf8)) && first.body["bytes"]?.int == Int64(first.attachment.count))
             #expect(first.body["sha256"]?.string == SHA256.digest(of: first.attachment).description)
@@ -238,14 +240,14 @@ import Wire
             for place in [1, 2, -1] { #expect(try await world.code("node.backup.piece", ["backup": number, "piece": .int(Int64(place))]) == .invalidRequest) }
             #expect(try await world.code("node.backup.piece", ["backup": 9, "piece": 0]) == .refused)
             // It was whole: another one may begin, and the old one is over.
-            let second = try #require(try await world.answer("node.backup").get()["backup"])
+            let second = try #require(try await world.answer("node.backup", Self.backup).get()["backup"])
             #expect(second != number)
             #expect(try await world.code("node.backup.piece", ["backup": number, "piece": 0]) == .refused)
             try await world.succeed("catalogue.apply", ["kind": "principal", "document": ["agency": "ops", "code": "other", "role": "administrator", "active": true]])
             // Another administrator's backup is his.
             #expect(try await world.code("node.backup.piece", ["backup": second, "piece": 0], as: "other") == .refused)
             try await world.succeed("catalogue.apply", ["kind": "principal", "document": ["agency": "ops", "code": "other", "role": "administrator", "active": false]])
-            #expect(try await world.code("node.backup", as: "other") == .denied)
+            #expect(try await world.code("node.backup", Self.backup, as: "other") == .denied)
             #expect(try await world.code("node.backup.piece", ["backup": second, "piece": 0], as: "other") == .denied)
         }
     }
@@ -262,7 +264,7 @@ import Wire
                 // An entry of the time is committed, and never applied.
                 while await replica.passesBarrier(within: .seconds(30)) { try await Task.sleep(for: .milliseconds(50)) }
             }
-            let begun = try BackupStart(document: try await world.answer("node.backup").get())
+            let begun = try BackupStart(document: try await world.answer("node.backup", Self.backup).get())
             #expect(begun.mayLackWrites == isBehind)
         }
     }
@@ -287,7 +289,7 @@ import Wire
         try Files.write(BackupKey().text, to: key)
         try await with(voters: 1, backupKey: key) { (world: World) async throws in
             try await world.begin()
-            func begin() async throws -> Document { try #require(try await world.answer("node.backup", ["confirms": true]).get()["backup"]) }
+            func begin() async throws -> Document { try #require(try await world.answer("node.backup", Self.backup).get()["backup"]) }
             func isCounted() async throws -> Bool { try await world.answer("node.status").get()["backups"]?["ageSeconds"]?.int != nil }
             // One that is aborted frees the node at once.
             let aborted = try await begin()
@@ -314,7 +316,7 @@ import Wire
     }
 
     private static let acts: [(method: String, body: Document)] = [
-        ("member.add", ["name": "q9", "peer": "127.0.0.1:1", "admin": "127.0.0.1:2", "incarnation": "0000000000000009"]),
+        ("member.add", ["name": "q9", "peer": "127.0.0.1:1", "admin": "127.0.0.1:2", "incarnation": "0000000000000009", "level": 8]),
         ("catalogue.apply", ["kind": "agency", "document": ["code": "x"]]),
     ]
 

@@ -137,7 +137,7 @@ import Wire
             for name in names.prefix(2) { try #require(unlink(node.folder + "/" + name + ".gz") == 0) }
             try await wait("only the second file is missed") {
                 let status = try NodeStatus(document: try await node.succeed("node.status"))
-                return status.replica?.disclosures?.firstMissingFile == names[1]
+                return status.replica?.disclosures.firstMissingFile == names[1]
             }
         }
     }

@@ -64,7 +64,7 @@ import Testing
             metrics: NodeMetrics(
                 status: status, alarms: alarms.map { ($0, $0 == "DEAF") }, deaf: [], connections: 3,
                 archive: ArchiveMetrics(status: archive, drill: 25_000)),
-            level: .first, leaderChanges: 2, requests: hasClients ? requests : nil,
+            level: .newest, leaderChanges: 2, requests: hasClients ? requests : nil,
             certificateEnds: [("certificate", 2_000_000_000), ("ca", 2_100_000_000)], newestBackup: 1_900_000_000,
             process: .now(), freeBytes: 1 << 40,
             expiries: Expiries(

@@ -24,7 +24,7 @@ import Wire
             for method in AdminMethod.allCases where !AdminService.methodsOfEveryLevel.contains(method) {
                 #expect(try await node.answer(method.rawValue) == .failure(refusal), "\(method)")
             }
-            for method in ["node.status", "member.list", "cluster.figures", "index.list"] {
+            for method in ["node.status", "member.list", "cluster.figures", "disclosure.mark"] {
                 try await node.succeed(method)
             }
             try await node.succeed("cluster.upgrade", [:])

@@ -2,15 +2,13 @@ import Core
 import Synchronization
 
 /// Which backups of this node count, and the moment of the newest one's data. That moment outlives the process in the
-/// file `backup-time` of the data directory: the cluster's id, milliseconds since 1970 and, from
-/// `Level.checksEverything` on, a checksum, separated by spaces.
+/// file `backup-time` of the data directory: the cluster's id, milliseconds since 1970 and a checksum, separated by
+/// spaces. The files of older releases lack the checksum.
 package final class BackupLedger: Sendable {
     /// A backup that has begun and is not known to be stored.
     private struct Pending {
         var number: UInt64
         var moment: Int64
-        /// Whether its client says when the file is stored. Releases up to 0.3.0 do not.
-        var isConfirmed: Bool
         var isSent = false
     }
 
@@ -58,33 +56,31 @@ package final class BackupLedger: Sendable {
     }
 
     /// Notes a backup that will count once it is stored.
-    func begin(_ number: UInt64, moment: Int64, isConfirmed: Bool) {
+    func begin(_ number: UInt64, moment: Int64) {
         state.withLock { state in
             state.pending = state.pending.suffix(Self.pendingMax - 1)
-            state.pending.append(Pending(number: number, moment: moment, isConfirmed: isConfirmed))
+            state.pending.append(Pending(number: number, moment: moment))
         }
     }
 
-    /// Notes that its last piece is sent. True if nothing more will be heard of it, so that this must do for stored.
-    func sent(_ number: UInt64) -> Bool {
+    /// Notes that its last piece is sent.
+    func sent(_ number: UInt64) {
         state.withLock { state in
-            guard let place = state.pending.firstIndex(where: { $0.number == number }) else { return false }
+            guard let place = state.pending.firstIndex(where: { $0.number == number }) else { return }
             state.pending[place].isSent = true
-            return !state.pending[place].isConfirmed
         }
     }
 
     /// Counts a backup that was sent whole; false for any other. Blocks on the disk. If that fails, the backup counts
     /// until the process ends.
-    func count(_ number: UInt64, at level: Level = .newest, now: Int64 = WallClock.now()) throws(FileError) -> Bool {
+    func count(_ number: UInt64, now: Int64 = WallClock.now()) throws(FileError) -> Bool {
         let found = state.withLock { $0.pending.first { $0.number == number && $0.isSent } }
         guard let found else { return false }
         try writing.withLock { _ throws(FileError) in
             let moment = max(found.moment, newest(now: now) ?? .min)
             state.withLock { $0.newest = moment }
-            var text = "\(cluster) \(moment)"
-            if level.checksEverything { text += " " + Self.checksum(of: text) }
-            try FileAccess.exchange(path, Array("\(text)\n".utf8))
+            let text = "\(cluster) \(moment)"
+            try FileAccess.exchange(path, Array("\(text) \(Self.checksum(of: text))\n".utf8))
         }
         return true
     }

@@ -70,11 +70,7 @@ final class DisclosureJob: Sendable {
         let step = await Blocking.run { cursor.walk.step() }
         var piece = LogPiece()
         (piece.rows, piece.gaps, piece.logs) = (step.rows, step.gaps, cursor.next == 0 ? cursor.logs : [])
-        if cursor.next == 0, !cursor.known.isEmpty {
-            piece.known = cursor.known.map(\.listed)
-            // An older `kho` reads only `gaps`.
-            if cursor.walk is LogSearch { piece.gaps += cursor.known.map(\.sentence) }
-        }
+        if cursor.next == 0, !cursor.known.isEmpty { piece.known = cursor.known.map(\.listed) }
         if !step.losses.isEmpty {
             piece.losses = step.losses.map { KnownGap($0, .filesDamaged, node: cursor.node).listed }
         }

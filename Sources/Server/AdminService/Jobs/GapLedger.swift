@@ -7,8 +7,8 @@ import Threads
 
 /// The gaps that a node knows of: those of the state, and those that it has noted itself.
 ///
-/// A gap is first noted in the data directory, which needs neither a quorum nor a level. From `Level.knowsLogGaps` on
-/// it then moves into the state, where it outlives the node.
+/// A gap is first noted in the data directory, which needs neither a quorum nor a level. At a level that is served it
+/// then moves into the state, where it outlives the node.
 package final class GapLedger: Sendable {
     /// Where the disclosure log ends; nil on a storage node, which shows no records.
     package let end: DisclosureEnd?
@@ -110,7 +110,7 @@ package final class GapLedger: Sendable {
     func noteDeparture(of member: Membership.Member, isMarked: Bool) async throws(StoreError) {
         let marks: [StoredMark] = try store.withReadView { view throws(StoreError) in try view.lastMarks() }
         let from: Int64 = marks.filter { $0.mark.node == member.name }.map(\.nextLineTimeMin).max() ?? 0
-        let ofQueryNode: KnownGap.Cause = isMarked || !store.level.logsDisclosures ? .queryNodeLeft : .queryNodeLost
+        let ofQueryNode: KnownGap.Cause = isMarked ? .queryNodeLeft : .queryNodeLost
         let gap = KnownGap(
             id: member.incarnation.rawValue, member.clientAddress.isEmpty ? .storageNodeLeft : ofQueryNode,
             node: member.name, from: from, until: now)
@@ -130,15 +130,16 @@ package final class GapLedger: Sendable {
     /// The gaps that the state may lack. The time without a disclosure log ends when this node sees the upgrade.
     private func noted() -> [KnownGap] {
         pending.withLock { gaps in
-            if store.level.logsDisclosures { gaps = gaps.map(ended) }
+            if store.level.isServed { gaps = gaps.map(ended) }
             return gaps
         }
     }
 
-    /// Proposes the noted gaps if the level allows it, and saves the rest. False if the file could not be written.
+    /// Proposes the noted gaps, and saves the rest. False if the file could not be written. A member can leave at any
+    /// level, and its gap then waits for the upgrade.
     @discardableResult
     private func publish() async -> Bool {
-        if store.level.knowsLogGaps, case let gaps = noted(), !gaps.isEmpty {
+        if store.level.isServed, case let gaps = noted(), !gaps.isEmpty {
             let result: ProposalResult = await withCheckedContinuation { continuation in
                 replica.propose(Command.gaps(gaps).encoded()) { continuation.resume(returning: $0) }
             }

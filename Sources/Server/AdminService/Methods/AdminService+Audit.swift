@@ -26,7 +26,6 @@ extension AdminService {
         // A data directory takes all its acts with it.
         for index in known.indices { known[index].from = 0 }
         (page.count, page.known) = (Int64(clamping: count), known.map(\.listed))
-        page.gaps += known.map(\.sentence)
         if lost > 0 {
             let now = TimestampText.write(WallClock.now(), alwaysInMilliseconds: true)
             page.gaps.append(AuditReader.gap(of: Int64(lost), before: now))

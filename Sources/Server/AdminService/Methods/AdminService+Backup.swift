@@ -10,7 +10,7 @@ import Threads
 extension AdminService {
     /// Begins a backup of the node's state, sealed with the key that the node's configuration names: the number to ask for its pieces with, and what it is of. Works
     /// without a quorum.
-    func beginBackup(_ request: BackupRequest, _ caller: AdminCaller) async throws(Failure) -> BackupStart {
+    func beginBackup(_: BackupRequest, _ caller: AdminCaller) async throws(Failure) -> BackupStart {
         let stack = try stack()
         let hasAllWrites: Bool = await catchesUp(stack)
         try authorise(caller, stack)
@@ -50,7 +50,7 @@ extension AdminService {
         // A fenced single voter confirms its own state, but the successor has the later writes.
         let isFenced = stack.fences.isFenced
         let moment = isMember && !isFenced ? BackupLedger.moment(logTime: time, staleness: staleness, now: now) : nil
-        if let moment { stack.backups.begin(number, moment: moment, isConfirmed: request.confirms) }
+        if let moment { stack.backups.begin(number, moment: moment) }
         return BackupStart(
             name: identity.name, backup: Int64(number), appliedIndex: Int64(header.applied.index.rawValue), entries: Int64(header.entries),
             origin: .init(cluster: identity.clusterName, clusterID: cluster.description, time: time, isMember: isMember, isCurrent: moment != nil),
@@ -87,7 +87,7 @@ extension AdminService {
         let piece: BackupJob.Piece
         do throws(BackupJob.Refusal) { piece = try await stack.backup.piece(UInt64(place), of: UInt64(number), for: caller.description) } catch { throw failure(error, stack) }
         let whole = piece.whole.map { BackupPiece.Whole(bytes: Int64($0.bytes), sha256: $0.digest.description) }
-        if whole != nil, stack.backups.sent(UInt64(number)) { _ = await count(UInt64(number), stack) }
+        if whole != nil { stack.backups.sent(UInt64(number)) }
         return (BackupPiece(piece: place, entries: Int64(piece.entries), whole: whole), piece.bytes)
     }
 
@@ -114,8 +114,8 @@ extension AdminService {
     }
 
     private func count(_ number: UInt64, _ stack: any AdministeredStack) async -> Bool {
-        await Blocking.run { [ledger = stack.backups, level = stack.store.level, logger = runtime.logger] in
-            do throws(FileError) { return try ledger.count(number, at: level) } catch {
+        await Blocking.run { [ledger = stack.backups, logger = runtime.logger] in
+            do throws(FileError) { return try ledger.count(number) } catch {
                 logger.warning("the time of the newest backup is not saved: a restart forgets it", metadata: ["error": "\(error)"])
                 return true
             }

@@ -43,7 +43,7 @@ extension AdminService {
             last = number
         }
         guard request.isPaged || bytes <= Limits.frameBytes else {
-            throw Failure(.tooLarge, "this list needs pages; use the kho of the nodes' release")
+            throw Failure(.tooLarge, "this list needs pages")
         }
         page.held = request.held
         if page.held == nil, request.holds || page.next != nil {

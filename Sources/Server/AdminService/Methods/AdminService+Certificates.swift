@@ -34,14 +34,6 @@ extension AdminService {
         }
     }
 
-    /// The clients' certificates that expire within 30 days, or did so in the last 30. Release 0.3.0 of `kho` reads
-    /// them.
-    static func endingCertificates(_ stack: any AdministeredStack, now: Int64 = WallClock.now()) -> [ClientCertificate]
-    {
-        (stack.query?.certificateEnds.all() ?? [])
-            .filter { abs($0.newest.peer.notAfter - now / 1_000) < CertificateEnds.rememberedSeconds }.map(certificate)
-    }
-
     private static func certificate(_ client: CertificateEnds.Client) -> ClientCertificate {
         let peer = client.newest.peer
         return ClientCertificate(

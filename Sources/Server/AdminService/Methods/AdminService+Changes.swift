@@ -17,7 +17,6 @@ extension AdminService {
         var time: LogTime
         /// The version of the catalogue in that state.
         var policyIndex: LogIndex
-        var level = Level.first
         var actor = PrincipalID(0)
         /// One step for each change that was asked for, in order.
         var steps: [Step] = []
@@ -29,13 +28,11 @@ extension AdminService {
 
         struct Step {
             var change: CatalogueChange
-            /// The change with its whole document, as a cluster of the first level needs it; nil if the object stays.
-            var whole: CatalogueChange?
             var result: CatalogueResult
             var difference: CatalogueDifference
             /// The dataset whose records it asks about, as it is before the change.
             var dataset: Dataset?
-            /// The warnings of `UniqueIndexCheck`, a class that shows nothing, an approval, and values that stay.
+            /// The warnings of `UniqueIndexCheck`, a class that shows nothing, and an approval.
             var warnings: [String] = []
             /// The deleted fields for which some record has a value.
             var valued: FieldMask = .none
@@ -123,8 +120,8 @@ extension AdminService {
         let actor = try administrator(caller, newest).id
         let catalogue = try heldCatalogues.catalogue(held, for: .dryRun) ?? newest
         var plan = Plan(
-            index: state.position.index, time: state.time, policyIndex: newest.policyIndex, level: catalogue.level,
-            actor: actor, origin: catalogue, outcome: catalogue)
+            index: state.position.index, time: state.time, policyIndex: newest.policyIndex, actor: actor,
+            origin: catalogue, outcome: catalogue)
         var changed = catalogue
         changed.releaseIdentities(for: changes)
         for (position, change) in changes.enumerated() {
@@ -133,8 +130,7 @@ extension AdminService {
             let check: UniqueIndexCheck? = try indexCheck(of: change, in: before, stack)
             do throws(CatalogueError) {
                 try changed.expectSubject(of: change)
-                let (result, whole) = try changed.applyCompleted(
-                    change, by: plan.actor, at: state.position.index.next, time: state.time)
+                let result = try changed.apply(change, by: plan.actor, at: state.position.index.next, time: state.time)
                 try expectHarmless(result, changed, stack)
                 try changed.expectNoOmission(in: result, by: change.document, since: before)
                 try changed.expectNoLifting(in: result, since: before)
@@ -143,7 +139,7 @@ extension AdminService {
                 if let check {
                     _ = changed.retireIndexes(of: check.old.id, built: check.built, at: state.position.index.next)
                     if let new = changed.dataset(check.old.id) {
-                        warnings = try check.warnings(for: new, at: plan.level, isDryRun: isDryRun)
+                        warnings = try check.warnings(for: new, isDryRun: isDryRun)
                     }
                 }
                 if result.kind == .dataset, let warning = changed.dataset(code: result.code)?.classWarning {
@@ -156,9 +152,7 @@ extension AdminService {
                 var difference = CatalogueDifference(result, from: before, to: changed, at: state.time)
                 if change.verb == .apply, result.effect != .created { difference.addKept(change.document, in: changed) }
                 plan.steps.append(
-                    .init(
-                        change: change, whole: whole, result: result, difference: difference, dataset: old,
-                        warnings: warnings))
+                    .init(change: change, result: result, difference: difference, dataset: old, warnings: warnings))
             } catch { throw Self.refused(position, error.path, error.message) }
             try expectEmpty(plan.steps[position], at: position, stack)
         }
@@ -240,8 +234,6 @@ extension AdminService {
                     let lines = difference.lines.indices.filter { difference.lines[$0].effect == .losesData }
                     plan.steps[position].difference.lines[lines[number]].detail =
                         "\(Self.records(count)) \(count == 1 ? "has" : "have") a value"
-                    guard !plan.level.sweepsDeletedData else { continue }
-                    plan.steps[position].warnings.append(Self.valuesStay(of: field, plan.steps[position], plan.level))
                 case .hasNone, .isNotListed:
                     throw Self.refused(position, "fields", Self.broken(question, count, plan.steps[position]))
                 }
@@ -288,12 +280,6 @@ extension AdminService {
 
     private static func records(_ count: UInt64) -> String { count == 1 ? "1 record" : "\(count) records" }
 
-    private static func valuesStay(of field: FieldID, _ step: Plan.Step, _ level: Level) -> String {
-        let name: String = step.dataset?.schema.field(field)?.name ?? "\(field)"
-        return "at level \(level) the values of field \(name) of \(step.result.code) are only hidden, "
-            + "and stay on the disks and in new backups; kho cluster upgrade removes them"
-    }
-
     private static func broken(_ question: RecordQuestions.Question, _ count: UInt64, _ step: Plan.Step) -> String {
         func name(_ field: FieldID) -> String { step.difference.name(of: field) }
         return switch question {
@@ -310,18 +296,8 @@ extension AdminService {
     private func propose(_ plan: Plan, _ stack: any AdministeredStack) async throws(Failure) -> Int64? {
         let differing = plan.steps.indices.filter { plan.steps[$0].result.effect != .unchanged }
         guard !differing.isEmpty else { return nil }
-        if plan.level >= .completedDocuments {
-            let changes = differing.map { plan.steps[$0].change }
-            return try await propose(.catalogueChanges(changes, actor: plan.actor), stack, positions: differing).index
-        }
-        // At the first level each change is an entry of its own, with a whole document.
-        var index: Int64?
-        for position in differing {
-            guard let whole = plan.steps[position].whole else { continue }
-            let command = Command.catalogue(.init(actor: plan.actor, change: whole))
-            index = try await propose(command, stack, positions: [position]).index
-        }
-        return index
+        let changes = differing.map { plan.steps[$0].change }
+        return try await propose(.catalogueChanges(changes, actor: plan.actor), stack, positions: differing).index
     }
 
     private func answer(_ plan: Plan, _ index: Int64?, _ stack: any AdministeredStack, isDryRun: Bool) -> ChangeAnswer {
@@ -349,7 +325,7 @@ extension AdminService {
                     isRemark: $0.isRemark)
             }
         }
-        return ChangeAnswer(objects: objects, lines: lines, index: index, level: Int64(plan.level.rawValue))
+        return ChangeAnswer(objects: objects, lines: lines, index: index, level: Int64(plan.origin.level.rawValue))
     }
 }
 

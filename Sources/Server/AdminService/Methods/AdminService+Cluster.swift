@@ -63,14 +63,16 @@ extension AdminService {
         guard CertificateName.isPart(name), let incarnation = Incarnation(hex: request.incarnation) else {
             throw Failure(.invalidRequest, path: "incarnation", "expected 16 hexadecimal digits")
         }
-        // An older `kho` does not say: then the node is not admitted by the others.
-        if let known = request.knownLevel, known < Int64(stack.store.level.rawValue) {
-            throw Failure(.refused, path: "level", Self.tooOld(name, known: Level(rawValue: UInt16(clamping: known)), for: stack.store.level))
+        let knownLevel = Level(rawValue: UInt16(clamping: request.knownLevel))
+        guard knownLevel >= stack.store.level else {
+            throw Failure(.refused, path: "level", Self.tooOld(name, known: knownLevel, for: stack.store.level))
         }
         let member = Membership.Member(
             id: id, name: name, peerAddress: request.peer, adminAddress: request.admin, clientAddress: request.client ?? "", incarnation: incarnation)
         let review = RightsReview(directory: runtime.configuration.data)
         let isReviewDue: Bool = await Blocking.run { review.isDue }
+        // Lost revocations can be repeated only at a level that is served.
+        if isReviewDue { try await expectServedLevel() }
         guard !isReviewDue || request.areRightsReviewed else {
             throw Failure(
                 .refused, path: "rightsReviewed",

@@ -120,7 +120,7 @@ extension AdminService {
     static func line(
         of request: ExplainRequest, about dataset: Dataset, by caller: AdminCaller, _ view: borrowing ReadView
     ) throws(StoreError) -> DisclosureLine? {
-        guard view.catalogue.level.logsDisclosures, let key = request.key, key.utf8.count <= Limits.recordKeyBytes,
+        guard let key = request.key, key.utf8.count <= Limits.recordKeyBytes,
             dataset.keySensitivity >= .personal || !dataset.personalFields.isEmpty
         else { return nil }
         var line = DisclosureLine(.explained, principal: caller.principal)

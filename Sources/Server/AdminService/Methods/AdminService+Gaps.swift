@@ -12,9 +12,6 @@ extension AdminService {
         let stack = try stack()
         try await barrier(stack)
         try authorise(caller, stack)
-        guard stack.store.level.knowsLogGaps else {
-            throw Failure(.refused, "this needs level \(Level.four); kho cluster upgrade raises the level")
-        }
         let reason: String = request.reason
         guard reason.utf8.count <= Limits.reasonBytes, !reason.allSatisfy(\.isWhitespace),
             !reason.utf8.contains(where: { $0 < 0x20 })

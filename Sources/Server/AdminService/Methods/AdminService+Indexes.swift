@@ -12,7 +12,7 @@ extension AdminService {
         let stack = try stack()
         await barrierIfPossible(stack)
         let (catalogue, all) = try authorised(caller, stack) { view throws(StoreError) in
-            (view.catalogue, try view.indexStatistics(withTwinBytes: true))
+            (view.catalogue, try view.indexStatistics())
         }
         var listed = all
         if let code = request.dataset {
@@ -68,7 +68,7 @@ extension AdminService {
 
 extension ReadView {
     /// Every index of the catalogue, dataset by dataset, without its uses.
-    package func indexStatistics(withTwinBytes: Bool = false) throws(StoreError) -> [IndexStatistics] {
+    package func indexStatistics() throws(StoreError) -> [IndexStatistics] {
         var all: [IndexStatistics] = []
         for dataset in catalogue.datasets where !dataset.indexes.isEmpty {
             let records = try figures(of: dataset.id).records
@@ -81,7 +81,6 @@ extension ReadView {
                 (row.records, row.entries) = (Int64(records), Int64(status.entries))
                 (row.duplicates, row.longKeys) = (Int64(status.duplicates), Int64(status.longKeys))
                 if index.isReplaced { row.replacedBy = index.successors.map { Int64($0) } }
-                if withTwinBytes { row.twinBytes = try bytesOfTwin(of: index.id).map { Int64($0) } }
                 all.append(row)
             }
         }

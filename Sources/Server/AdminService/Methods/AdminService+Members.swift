@@ -87,7 +87,7 @@ extension AdminService {
         await barrierIfPossible(stack)
         try authorise(caller, stack)
         if stack.replica.damage == nil,
-            let obstacle = await runtime.replicaStatus()?.space?.obstacle(toRebuilding: runtime.identity.name)
+            let obstacle = await runtime.replicaStatus()?.space.obstacle(toRebuilding: runtime.identity.name)
         {
             throw Failure(.refused, obstacle)
         }

@@ -38,7 +38,7 @@ extension AdminService {
         quality.time = view.state.time.milliseconds
         quality.index = Int64(view.state.position.index.rawValue)
         quality.changedAt = (try view.figures(of: dataset.id).changedAt ?? asked.newest)?.milliseconds
-        quality.lacks = lacks(of: dataset, at: catalogue.level)
+        quality.lacks = lacks(of: dataset)
         quality.years = asked.years.sorted { $0.key < $1.key }.map { .init(year: Int64($0), records: Int64($1)) }
         quality.records = quality.years.reduce(0) { $0 + $1.records }
         var counts = asked.counts.map { Int64($0) }[...]
@@ -54,15 +54,13 @@ extension AdminService {
         return quality
     }
 
-    /// Lists the missing members of `about`: only what the owner can state at this level, and a licence only for open
-    /// data.
-    private static func lacks(of dataset: Dataset, at level: Level) -> [String] {
-        guard level.knowsAbout else { return [] }
+    /// Lists the missing members of `about`. Only open data needs a licence.
+    private static func lacks(of dataset: Dataset) -> [String] {
         let about = dataset.about ?? AboutDataset()
         let members = [
             ("description", about.description == nil), ("keywords", about.keywords.isEmpty),
             ("frequency", about.frequency == nil), ("contact", about.contact == nil),
-            ("source", about.source == nil && level.knowsStewardship),
+            ("source", about.source == nil),
             ("licence", about.licence == nil && dataset.sharing == .open),
         ]
         return members.filter(\.1).map(\.0)

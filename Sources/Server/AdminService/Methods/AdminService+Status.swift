@@ -43,7 +43,6 @@ extension AdminService {
         guard var replica = await runtime.replicaStatus() else { return NodeStatus(identity: identity) }
         replica.backups = await backupStatus(stack)
         replica.isAboutToRestart = restartReservation.isHeld(at: .now())
-        replica.endingCertificates = Self.endingCertificates(stack)
         replica.endingKeys = try view(stack) { view throws(StoreError) in
             Self.endingKeys(view.catalogue, at: view.state.time)
         }
@@ -55,7 +54,7 @@ extension AdminService {
         // A state that cannot be read is reported as damage.
         replica.indexes = IndexSummary(
             (try? view(stack) { view throws(StoreError) in try view.indexStatistics() }) ?? [])
-        if replica.indexes?.building != 0, stack.store.isHeldByReader { replica.indexes?.waitsForReader = true }
+        if replica.indexes.building != 0, stack.store.isHeldByReader { replica.indexes.waitsForReader = true }
         return NodeStatus(identity: identity, replica: replica)
     }
 }

@@ -20,7 +20,7 @@ struct UniqueIndexCheck {
     }
 
     /// What the administrator is warned of. Throws if only a deleted field keeps a replaced index from staying.
-    func warnings(for new: Dataset, at level: Level, isDryRun: Bool) throws(CatalogueError) -> [String] {
+    func warnings(for new: Dataset, isDryRun: Bool) throws(CatalogueError) -> [String] {
         let complete: [IndexDefinition] = new.indexes.filter { built.contains($0.id) }
         func isEnforced(_ index: IndexDefinition) -> Bool { complete.contains { $0.isAsStrict(as: index) } }
         let pending: [IndexDefinition] = new.listedIndexes.filter { $0.uniqueColumns > 0 && !isEnforced($0) }
@@ -33,8 +33,7 @@ struct UniqueIndexCheck {
             warnings.append("the replaced index \(new.text(of: index)) stays in force until its successor is built")
         }
         for index in old.indexes where takesSteps && !new.hasIndex(index.id) && !isEnforced(index) {
-            guard level.keepsReplacedIndexes, index.uniqueFields.isSubset(of: new.schema.mask),
-                pending.contains(where: { $0.succeeds(index) })
+            guard index.uniqueFields.isSubset(of: new.schema.mask), pending.contains(where: { $0.succeeds(index) })
             else { continue }
             throw CatalogueError(
                 path: "removed",

@@ -17,7 +17,7 @@ struct Leftovers {
         try? store.withReadView { view throws(StoreError) in
             status.storesChanges = try view.changeBytes() > 0
             status.removals = try view.unfinishedRemovals().map {
-                RewriteStatus.Removal(dataset: $0.dataset, percent: $0.percent.map { Int64($0) })
+                RewriteStatus.Removal(dataset: $0.dataset, percent: Int64($0.percent))
             }
         }
     }

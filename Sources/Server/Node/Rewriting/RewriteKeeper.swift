@@ -230,9 +230,7 @@ final class RewriteKeeper: Sendable {
             return (claim, exchange(&state.announced, with: claim))
         }
         guard claim != .idle || before != .idle else { return }
-        // Older builds neither rewrite nor can read the message.
         for member in replica.membership.members where member.id != node {
-            guard let level = peers.levelKnown(by: member.id), level >= .four else { continue }
             _ = peers.send(claim.message, to: member.id, bulk: false)
         }
     }
@@ -241,13 +239,8 @@ final class RewriteKeeper: Sendable {
 
     private static var uptime: Int64 { Int64(MonotonicTime.now().nanoseconds / 1_000_000) }
 
-    /// Voters of an older release do not tell their clocks. The log's time then confirms this node's.
     private func readClock() {
-        state.withLock { state in
-            let wall: Int64 = WallClock.now()
-            let isConfirmed: Bool = abs(wall - store.applied.time.milliseconds) <= RewriteCalendar.clockTolerance
-            state.calendar.advance(clock: replica.votersTime ?? (isConfirmed ? wall : nil), uptime: Self.uptime)
-        }
+        state.withLock { $0.calendar.advance(clock: replica.votersTime, uptime: Self.uptime) }
     }
 
     /// Writes the calendar if more than its time has changed, and every ten minutes.

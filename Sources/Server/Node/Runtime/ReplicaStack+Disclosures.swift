@@ -17,8 +17,6 @@ extension ReplicaStack {
         options.freeBytesMin = configuration.disclosureFreeBytesMin
         options.keepDays = configuration.disclosures.keepDays
         options.wrote = { end?.wrote($0, bytes: $1, at: $2) }
-        // From this level on the node cannot go back to a release without journals.
-        options.allowsJournal = { store.level >= .six }
         options.wallClock = { clock.now }
         options.stateDay = LocalDay(at: store.applied.time.milliseconds)
         options.marked = { log, days in

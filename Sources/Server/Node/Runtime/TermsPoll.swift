@@ -3,8 +3,7 @@ import Core
 import NodeFiles
 import Synchronization
 
-/// Asks other members how long they keep deleted data, and answers their questions. For any thread. Only a cluster at
-/// level 4 asks, so every member knows the messages.
+/// Asks other members how long they keep deleted data, and answers their questions. For any thread.
 ///
 ///     question  31        answer  31 | `MemberTerms` as a document
 final class TermsPoll: Sendable {

@@ -158,6 +158,8 @@ package struct DirectoryRecovery {
         package var lost: String
         /// Why the new cluster is closed.
         package var closedBy: [Closing]
+        /// The level of the recovered state, and so of the new cluster.
+        package var level: Level
     }
 
     /// Recovers the node. Blocks while it copies the state, for which the disk needs free space.
@@ -171,15 +173,13 @@ package struct DirectoryRecovery {
             do throws(FileError) { try FileAccess.makeFolders(folder) } catch { throw .file(error) }
         } catch { throw .node(error) }
         let voter = FoundingVoter(configuration: configuration, seen: seen, verdict: verdict)
-        let founding: Founding
-        let datasets: [(code: String, records: UInt64)]
-        let closedBy: [Closing]
-        do throws(RestoreError) { (founding, datasets, closedBy) = try makeState(voter, clock, progress) } catch {
+        let outcome: Outcome
+        do throws(RestoreError) { outcome = try makeState(voter, clock, progress) } catch {
             // Half a copy would keep the disk full.
             FileAccess.removeTree(folder)
             throw error
         }
-        do throws(LogError) { try voter.makeLog(in: folder + "/log", after: founding.position) } catch {
+        do throws(LogError) { try voter.makeLog(in: folder + "/log", after: outcome.founding.position) } catch {
             throw .node(.log(error))
         }
         do throws(NodeError) {
@@ -188,13 +188,13 @@ package struct DirectoryRecovery {
         } catch { throw .node(error) }
         unlink(hidden)
         FileAccess.removeTree(folder)
-        return Outcome(cluster: voter.cluster, founding: founding, datasets: datasets, lost: lost, closedBy: closedBy)
+        return outcome
     }
 
     /// Applies the log to its end, and copies the state into that of the new cluster.
     private func makeState(
         _ voter: FoundingVoter, _ clock: Int64?, _ progress: (UInt64) -> Void
-    ) throws(RestoreError) -> (Founding, [(code: String, records: UInt64)], [Closing]) {
+    ) throws(RestoreError) -> Outcome {
         let store: StateStore
         if let passed { store = passed.store } else { store = try openStore() }
         var tail = try tail(after: store.applied.position)[...]
@@ -236,7 +236,9 @@ package struct DirectoryRecovery {
         }
         try EarlierTerms(directory: data).write(earlierTerms)
         try RightsReview(directory: data).begin(for: verdict, at: made.old.level)
-        return (made.founding, made.datasets, closedBy)
+        return Outcome(
+            cluster: voter.cluster, founding: made.founding, datasets: made.datasets, lost: lost, closedBy: closedBy,
+            level: made.old.level)
     }
 
     private static let entriesAtOnce = 4_096

@@ -31,7 +31,6 @@ extension StewardQueries {
         guard let months = month.map({ [$0] }) ?? CalendarMonth(text: request.month + "-12")?.last(12) else {
             throw .invalid("month", "expected a month such as 2026-11, or a year")
         }
-        try requireLog(view.catalogue)
         var sums: [UsageKey: ReadCounts] = [:]
         for month in months {
             for row in try view.usage(in: month, byPrincipal: true) where counts(row.key) {
@@ -63,7 +62,6 @@ extension StewardQueries {
         }
         let time = view.state.time
         guard !scope.isPublished || closedMonths(at: time).contains(where: { $0...$0 == period }) else { throw .denied }
-        try requireLog(view.catalogue)
         var statistics = try SharingStatistics(of: scope, in: period, at: time) { asked throws(StewardError) in
             try view.usage(in: asked, byPrincipal: period.contains(asked))
         }
@@ -95,13 +93,6 @@ extension StewardQueries {
     /// The months that may be published, the oldest first.
     private static func closedMonths(at time: LogTime) -> [CalendarMonth] {
         CalendarMonth(at: time).adding(-1).last(Limits.publishedMonths)
-    }
-
-    /// Throws if the cluster keeps no disclosure log: zeros would look as if nothing had been read.
-    private static func requireLog(_ catalogue: Catalogue) throws(StewardError) {
-        guard !catalogue.level.logsDisclosures else { return }
-        let detail = "the cluster keeps no disclosure log below level 3; `kho cluster upgrade` begins it"
-        throw .refused(WireError(.refused, detail: detail))
     }
 }
 

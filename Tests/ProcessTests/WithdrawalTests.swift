@@ -3,17 +3,11 @@ import Harness
 import Testing
 
 extension ProcessTests {
-    /// One folder of files, before and after the upgrade to the level that keeps what was taken away.
-    @Test func filesWidenAndRestoreRightsOnlyBelowLevel3() async throws {
-        let members = try await Members(storage: 1, founders: 1, older: ["n1", "n2"])
+    @Test func filesNeitherWidenNorRestoreRights() async throws {
+        let members = try await Members(storage: 1, founders: 1)
         defer { members.end() }
         let cluster = members.cluster, file = members.cluster.folder + "/objects.yaml"
-        for name in ["n2", "n1"] {
-            #expect(cluster.stop(name) == 0)
-            try cluster.start(name)
-        }
-        try await Self.patience("level 2") { (try? await members.call("cluster.upgrade", ["level": 2])) != nil }
-        func apply(_ fields: String..., status: Int32 = 0) throws -> CommandResult {
+        func apply(_ fields: String...) throws -> CommandResult {
             let list = fields.map { "{name: \($0), kind: string, sensitivity: personal}" }.joined(separator: ", ")
             try Files.write(
                 """
@@ -25,17 +19,12 @@ extension ProcessTests {
 
                 """, to: file)
             let result = try cluster.run(["apply", "-f", file])
-            #expect(result.status == status, "\(result.errors)")
+            #expect(result.status == 0, "\(result.errors)")
             return result
         }
         let delete = ["principal", "delete", "a/s", "--yes"]
 
-        #expect(try apply("x").errors.isEmpty)
-        #expect(try cluster.run(delete).errors.contains("remove it from your files"))
-        #expect(try apply("x", "y", status: 64).errors.contains("also grants fields that came later"))
-        try await members.succeed(["apply", "--yes", "-f", file])
-
-        try await members.succeed(["cluster", "upgrade", "--yes"])
+        #expect(try apply("x", "y").errors.isEmpty)
         #expect(try cluster.run(["diff", "-f", file]).status == 0)
         #expect(try cluster.run(delete).errors.isEmpty)
         let errors = try apply("x", "y", "z").errors
