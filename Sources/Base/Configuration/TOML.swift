@@ -82,14 +82,12 @@ private struct TOMLParser {
     private static let depthMax: Int = 4
 
     init(text: String, file: String) {
-        bytes = Array(text.utf8)
+        bytes = UnicodeForm.text(of: Array(text.utf8))
         self.file = file
     }
 
     mutating func parse() throws(ConfigurationError) -> ([TOMLFile.Entry], [TOMLFile.Table]) {
         var table: [String] = []
-        // Notepad writes a byte order mark.
-        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }
         guard !bytes.prefix(64).contains(0) else { throw error("the file is UTF-16 or binary: save it as UTF-8") }
         while true {
             skipBlanksAndLines()

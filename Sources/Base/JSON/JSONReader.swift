@@ -30,7 +30,7 @@ package struct JSONReader {
 
     /// The one value, with nothing but white space around it.
     package mutating func whole() throws(InputError) -> Document {
-        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }
+        position = UnicodeForm.utf8.markBytes(in: bytes)
         skipSpace()
         let value = try value(depth: Document.depth)
         skipSpace()
@@ -40,7 +40,6 @@ package struct JSONReader {
 
     /// Several values one after the other, each with the line it begins in. A list stands for its elements.
     package mutating func sequence() throws(InputError) -> [(line: Int, value: Document)] {
-        if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }
         var values: [(line: Int, value: Document)] = []
         var counted = (position: 0, line: firstLine)
         func currentLine() -> Int {

@@ -50,13 +50,7 @@ struct KeyFileText {
 
     /// Drops every byte order mark, of which joined files have several, and the end-of-file mark of DOS.
     private static func decode(_ bytes: [UInt8]) -> String {
-        var text: String = .init(decoding: bytes, as: UTF8.self)
-        if let high = [[0xFE, 0xFF], [0xFF, 0xFE]].firstIndex(of: Array(bytes.prefix(2))), bytes.count % 2 == 0 {
-            let units: [UInt16] = stride(from: 0, to: bytes.count, by: 2).map { (offset: Int) -> UInt16 in
-                UInt16(bytes[offset + high]) << 8 | UInt16(bytes[offset + 1 - high])
-            }
-            text = String(decoding: units, as: UTF16.self)
-        }
+        var text = String(decoding: UnicodeForm.text(of: bytes), as: UTF8.self)
         text.unicodeScalars.removeAll { $0 == "\u{FEFF}" || $0 == "\u{1A}" }
         return text
     }

@@ -84,7 +84,7 @@ extension Advice {
     private static func letters() throws -> [Advice] {
         let (font, sound): (String, String) = ("ma,ten\nA,T¹p hãa Hång V©n", "A Tạp hóa Hồng Vân")
         let both: KeyValuePairs<String, String> = ["--encoding tcvn3": sound, "--encoding utf-8": "A T¹p hãa Hång V©n"]
-        let wide: [UInt8] = ("\u{FEFF}" + font).utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
+        let wide: [UInt8] = EncodingSamples.utf16("\u{FEFF}" + font)
         return [
             read("if it is right", font, both),
             read(
@@ -100,9 +100,9 @@ extension Advice {
                 ways: ["--encoding tcvn3": sound, "--encoding utf-16le": "A T¹p hãa Hång V©n"]),
             Advice(says: "save the sheet", target: .inferred, file: try workbook(["S": font]), ways: both, other: font),
             Advice(
-                says: "or save the file", target: .inferred,
+                says: "name its encoding", target: .inferred,
                 file: EncodingSamples.windows1258("Mã,Tên\nA,Tạp hóa Hồng Vân"),
-                ways: ["--encoding windows-1258": sound]),
+                ways: ["--encoding <windows-1258>": sound]),
             Advice(
                 says: "name its encoding", target: .dataset(), file: EncodingSamples.latin1("ma,ten\nA,Müller"),
                 ways: ["--encoding <windows-1252>": "A Müller"]),

@@ -80,20 +80,18 @@ enum EncodingSamples {
     /// The bytes of characters up to U+00FF.
     static func latin1(_ text: String) -> [UInt8] { text.unicodeScalars.map { UInt8($0.value) } }
 
-    /// Decodes in blocks of so many bytes.
-    static func decoded(
-        _ bytes: [UInt8], _ encoding: TextEncoding, file: TextEncoding? = nil, block: Int = .max
-    ) -> [UInt8] {
-        var decoder = TextDecoder(encoding, file: file)
-        var out: [UInt8] = []
-        var place = 0
-        while place < bytes.count {
-            let end = place + min(block, bytes.count - place)
-            bytes[place..<end].withUnsafeBytes { decoder.decode($0, into: &out) }
-            place = end
-        }
-        decoder.finish(into: &out)
-        return out
+    /// The text of a file that is read in blocks of so many bytes.
+    static func decoded(_ bytes: [UInt8], _ encoding: TextEncoding?, block: Int = 4_096) throws -> [UInt8] {
+        let file = InputFile(bytes, name: "f")
+        var blocks = TextBlocks(file, try TextForm(file, given: encoding), blockBytes: block)
+        var text: [UInt8] = []
+        while try blocks.append(to: &text) {}
+        return text
+    }
+
+    /// UTF-16 with a byte order mark only if the text begins with one.
+    static func utf16(_ text: String, bigEndian: Bool = false) -> [UInt8] {
+        text.utf16.flatMap { bigEndian ? [UInt8($0 >> 8), UInt8($0 & 0xFF)] : [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
     }
 
     static func damage(_ text: String) -> LetterDamage? { Array(text.utf8).withUnsafeBytes { LetterDamage.of($0) } }

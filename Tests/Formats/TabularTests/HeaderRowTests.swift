@@ -37,8 +37,8 @@ import Testing
         let text = "Mã số;Tên cơ sở\n1;Chợ Rừng\n"
         let inUTF8 = EncodingSamples.tcvn3(text)
         for (bytes, remedy) in [
-            (EncodingSamples.latin1(inUTF8), "--encoding tcvn3"), (Array(inUTF8.utf8), "--encoding tcvn3"),
-            (EncodingSamples.windows1258(text), "--encoding windows-1258"),
+            (EncodingSamples.latin1(inUTF8), "name its encoding"), (Array(inUTF8.utf8), "--encoding tcvn3"),
+            (EncodingSamples.windows1258(text), "name its encoding"),
         ] {
             let refusal = #expect(throws: FileRefusal.self) {
                 try SurveyedFile(InputFile(bytes, name: "f"), names: SmallFile.names)

@@ -9,7 +9,8 @@ import Testing
     /// Each row's line with its cells as `name=text`, or what is wrong with it.
     func read(_ text: String, _ layout: JSONRows.Layout? = nil, block: Int = 1 << 18) throws -> [String] {
         let bytes = Array(text.utf8)
-        let found = JSONRecognition.layout(of: bytes, names: ColumnNames(schema: SmallFile.names.schema, keyName: "k"))
+        let names = ColumnNames(schema: SmallFile.names.schema, keyName: "k")
+        let found = JSONRecognition.layout(of: try TextBlocks.text(of: bytes), names: names)
         let reader = JSONRows(TextBlocks(InputFile(bytes, name: "f"), blockBytes: block), layout ?? found)
         var rows: [String] = []
         var row = FileRow()

@@ -134,7 +134,7 @@ import Testing
         ),
         ("long-codes-became-exponents.csv", "ma_so", 2, "format the column as text"),
         ("no-header-line.csv", nil, 0, "--columns COLUMN,COLUMN gives"),
-        ("windows-1258.csv", "ten", 2, "--encoding windows-1258"),
+        ("windows-1258.csv", "ten", 2, "name its encoding with --encoding"),
         ("text-in-tcvn3-letters-is-taken.csv", "ten", 2, "--encoding tcvn3, or --encoding utf-8 if it is right"),
         ("text-decoded-wrongly-once-is-taken.csv", "ten", 2, "--encoding utf-8-twice"),
     ])

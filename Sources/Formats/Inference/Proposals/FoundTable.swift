@@ -20,24 +20,23 @@ struct FoundTable {
 
     init(_ file: InputFile, _ options: ReadingHints) throws(FileRefusal) {
         let search = LayoutSearch(file: file, names: Self.names(of: []), options: options)
-        let (start, format) = try search.start()
-        let form = TextForm(start, given: options.encoding)
-        switch format {
-        case .workbook: self = try Self.sheet(search)
-        case .csv: self = try Self.table(search, form)
-        case .json:
-            let text: [UInt8] = try search.startText(form)
-            let (objects, members) = JSONRecognition.layoutWithoutNames(of: text)
-            self.init(FileLayout(file: file, rows: .json(form, objects, Self.names(of: members))), [], options)
-            guard case let .list(list) = objects, let member = list.member else { return }
-            let dropped = JSONRecognition.outerMembers(list, in: text)
-            if dropped.contains("id") {
-                warnings.append("the id of each object is not imported: copy it into the member \"\(member)\"")
-            }
-            if dropped.contains("geometry") {
-                warnings.append(
-                    "the coordinates of each object are not imported: copy them into the member \"\(member)\"")
-            }
+        guard let (form, text, format) = try search.start() else {
+            self = try Self.sheet(search)
+            return
+        }
+        guard format == .json else {
+            self = try Self.table(search, form)
+            return
+        }
+        let (objects, members) = JSONRecognition.layoutWithoutNames(of: text)
+        self.init(FileLayout(file: file, rows: .json(form, objects, Self.names(of: members))), [], options)
+        guard case let .list(list) = objects, let member = list.member else { return }
+        let dropped = JSONRecognition.outerMembers(list, in: text)
+        if dropped.contains("id") {
+            warnings.append("the id of each object is not imported: copy it into the member \"\(member)\"")
+        }
+        if dropped.contains("geometry") {
+            warnings.append("the coordinates of each object are not imported: copy them into the member \"\(member)\"")
         }
     }
 

@@ -40,7 +40,6 @@ struct ColumnSurvey {
     private var lastNumber: Int?
     /// The first line with a cell that is not UTF-8.
     private(set) var brokenLine = 0
-    private(set) var brokenTexts = EncodingGuess()
     /// Whether the column has `NA` in a text, where it may be a province, and in another field, where it is no value.
     private(set) var hasAbbreviation = false
     private(set) var hasMissingValue = false
@@ -155,8 +154,7 @@ struct ColumnSurvey {
         if !TextRules.isPlain(RawSpan(_unsafeBytes: text)) {
             guard String(validating: text, as: UTF8.self) != nil else {
                 if brokenLine == 0 { brokenLine = line }
-                texts.addBroken(text, line: line)
-                return brokenTexts.add(text)
+                return texts.addBroken(text, line: line)
             }
             if replacedLine == 0, text.firstRange(of: "\u{FFFD}".utf8) != nil { replacedLine = line }
         }

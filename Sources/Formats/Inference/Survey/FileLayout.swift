@@ -83,28 +83,24 @@ struct LayoutSearch {
     private static let startBytes = 1 << 18
     static let separators = [UInt8(ascii: ","), UInt8(ascii: ";"), 0x09, UInt8(ascii: "|")]
 
-    /// The first bytes of the file, and its format.
-    func start() throws(FileRefusal) -> (bytes: [UInt8], format: FileFormat) {
-        let start = try file.bytes(at: 0, count: Self.startBytes)
-        guard !start.isEmpty else { throw FileRefusal("the file is empty; expected a header line") }
-        let found = try FormatRecognition.format(of: start, name: file.name)
-        return (start, options.format ?? found)
-    }
-
-    /// The beginning of the text, in UTF-8.
-    func startText(_ form: TextForm) throws(FileRefusal) -> [UInt8] {
+    /// The form of the file's text, its beginning in UTF-8, and its format; nil for a workbook.
+    func start() throws(FileRefusal) -> (form: TextForm, text: [UInt8], format: FileFormat)? {
+        let bytes = try file.bytes(at: 0, count: Self.startBytes)
+        guard !bytes.isEmpty else { throw FileRefusal("the file is empty; expected a header line") }
+        let isWorkbook = try FormatRecognition.isWorkbook(bytes, name: file.name)
+        if options.format.map({ $0 == .workbook }) ?? isWorkbook { return nil }
+        let form = try TextForm(file, given: options.encoding)
         var text: [UInt8] = []
         var blocks = TextBlocks(file, form, blockBytes: Self.startBytes)
         _ = try blocks.append(to: &text)
-        return text
+        let found = try FormatRecognition.format(of: text, name: file.name)
+        return (form, text, options.format ?? found)
     }
 
     func layout() throws(FileRefusal) -> FileLayout {
-        let (start, format) = try start()
-        if format == .workbook { return try sheet() }
-        let form = TextForm(start, given: options.encoding)
+        guard let (form, text, format) = try start() else { return try sheet() }
         guard format == .csv else {
-            let objects = JSONRecognition.layout(of: try startText(form), names: names, options: options)
+            let objects = JSONRecognition.layout(of: text, names: names, options: options)
             var layout = FileLayout(file: file, rows: .json(form, objects, names))
             guard case let .list(list) = objects else { return layout }
             try CodedObjectSearch(names: names, options: options).checkGroups(of: list)
@@ -168,16 +164,14 @@ struct LayoutSearch {
             $0.text.withUnsafeBytes(\.hasUnicodeLetters) && String(validating: $0.text, as: UTF8.self) != nil
         }
         if let first = broken.first, form.encoding == .utf8 {
-            var guess = EncodingGuess()
-            for cell in broken { cell.text.withUnsafeBytes { guess.add($0) } }
             let lost = cells.filter { cell in
                 var latin: String = String(String.UnicodeScalarView(cell.text.map { Unicode.Scalar($0) }))
                 return latin.withUTF8 { LetterDamage.of(UnsafeRawBufferPointer($0)) } == .questionMarks
             }
-            if guess.encoding == .windows1252, lost.count * 10 >= broken.count {
+            if lost.count * 10 >= broken.count {
                 throw .damaged(.questionMarks, line: lost[0].line, in: .windows1252)
             }
-            throw .notUTF8(guess.encoding, line: first.line, isMixed: isMixed)
+            throw .notUTF8(line: first.line, isMixed: isMixed)
         }
         for cell in cells {
             if let damage = cell.text.withUnsafeBytes({ LetterDamage.of($0) }),

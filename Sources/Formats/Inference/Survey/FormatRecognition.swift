@@ -2,23 +2,27 @@ import Tabular
 
 /// Recognises a file's format by its first bytes, since its name may be wrong.
 enum FormatRecognition {
-    /// Returns the format. For an unsupported one it throws a refusal with a remedy.
-    static func format(of start: [UInt8], name: String) throws(FileRefusal) -> FileFormat {
-        if start.starts(with: [0x50, 0x4B, 0x03, 0x04]) { return try container(start) }
-        if XLSConverter.recognises(start) { return .workbook }
+    /// Whether a file that begins so is a workbook. For another binary format it throws a refusal with a remedy.
+    static func isWorkbook(_ start: [UInt8], name: String) throws(FileRefusal) -> Bool {
         for (sign, what, way) in unread where start.starts(with: sign) {
             throw FileRefusal("\(name) is \(what)", remedy: OptionText(stringLiteral: way))
         }
-        let text = start.drop { $0 <= 0x20 || $0 == 0xEF || $0 == 0xBB || $0 == 0xBF || $0 == 0xFF || $0 == 0xFE }
-        let narrow = Array(text.filter { $0 != 0 })
-        let first = narrow.prefix(16).map { $0 | 0x20 }
+        guard start.starts(with: [0x50, 0x4B, 0x03, 0x04]) else { return XLSConverter.recognises(start) }
+        try checkContainer(start)
+        return true
+    }
+
+    /// The format of a text that begins so, in UTF-8. For an unsupported one it throws a refusal with a remedy.
+    static func format(of start: [UInt8], name: String) throws(FileRefusal) -> FileFormat {
+        let text = start.drop { $0 <= 0x20 }
+        let first = text.prefix(16).map { $0 | 0x20 }
         for sign in ["<!doctype html", "<html", "<table", "<meta", "<head", "<style"]
         where first.starts(with: sign.utf8) {
             throw FileRefusal(
                 "\(name) is a web page, whatever it is called",
                 remedy: "open it in Excel or LibreOffice, and save it as .xlsx")
         }
-        if isXML(narrow) {
+        if isXML(text) {
             throw FileRefusal(
                 "\(name) is XML, which Kho does not read",
                 remedy: "ask for CSV or JSON, or open it in Excel and save it as .xlsx")
@@ -32,7 +36,7 @@ enum FormatRecognition {
     }
 
     /// Whether the text begins as XML does. Titles may be in angle brackets too, but a record comes before any end tag.
-    private static func isXML(_ text: [UInt8]) -> Bool {
+    private static func isXML(_ text: ArraySlice<UInt8>) -> Bool {
         guard text.first == UInt8(ascii: "<") else { return false }
         if ["<?xml", "<!"].contains(where: { text.starts(with: $0.utf8) }) { return true }
         let marks = ["</", "/>", "xmlns"].compactMap { text.firstRange(of: Array($0.utf8))?.upperBound }
@@ -42,8 +46,8 @@ enum FormatRecognition {
         }
     }
 
-    /// The format of a ZIP container, which may be a workbook of Excel or of another program.
-    private static func container(_ start: [UInt8]) throws(FileRefusal) -> FileFormat {
+    /// Refuses a ZIP container that is no workbook of Excel.
+    private static func checkContainer(_ start: [UInt8]) throws(FileRefusal) {
         func has(_ text: String) -> Bool { start.firstRange(of: Array(text.utf8)) != nil }
         if has("opendocument") { throw FileRefusal("the file is an OpenDocument file", remedy: "save it as .xlsx") }
         if has("xl/workbook.bin") {
@@ -53,7 +57,6 @@ enum FormatRecognition {
             throw FileRefusal(
                 "the file is a document of Word", remedy: "copy its table to a workbook, and save that as .xlsx")
         }
-        return .workbook
     }
 
     private static let unread: [([UInt8], String, String)] = [

@@ -16,7 +16,6 @@ struct JSONRecognition {
         let recognition = JSONRecognition(names: names)
         return text.withUnsafeBytes { bytes in
             var cursor = TextCursor(bytes)
-            _ = cursor.take("\u{FEFF}")
             cursor.skipSpace()
             let start = cursor.position
             let isList: Bool = cursor.next == UInt8(ascii: "[")
@@ -32,7 +31,6 @@ struct JSONRecognition {
     static func layoutWithoutNames(of text: [UInt8]) -> (layout: JSONRows.Layout, members: [String]) {
         text.withUnsafeBytes { bytes in
             var cursor = TextCursor(bytes)
-            _ = cursor.take("\u{FEFF}")
             cursor.skipSpace()
             let isList = cursor.next == UInt8(ascii: "[")
             var rest = cursor

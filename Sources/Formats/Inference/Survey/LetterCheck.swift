@@ -35,8 +35,7 @@ struct LetterCheck {
                 in: broken == nil ? encoding : .windows1252, isMixed: hasSoundLetters)
         }
         guard let broken else { return }
-        let guess: TextEncoding? = survey.columns.lazy.compactMap { $0.brokenTexts.encoding }.first
-        throw .notUTF8(guess, column: broken.column.name, line: broken.brokenLine, isMixed: hasSoundLetters)
+        throw .notUTF8(column: broken.column.name, line: broken.brokenLine, isMixed: hasSoundLetters)
     }
 
     /// The first line with lost letters that are imported all the same; 0 for none.
@@ -50,22 +49,5 @@ struct LetterCheck {
         let found = column.texts.damaged + (mayBeExport ? [] : column.quotedTexts.damaged)
         let lines: [Int] = damage(in: column).isEmpty ? found.filter { $0.damage == .questionMarks }.map(\.line) : []
         return lines.reduce(column.replacedLine, firstLine)
-    }
-}
-
-extension TextEncoding {
-    /// Whether the encoding leaves each letter as it is.
-    var isUnicode: Bool { self == .utf8 || self == .utf16LittleEndian || self == .utf16BigEndian }
-}
-
-extension UnsafeRawBufferPointer {
-    /// Whether UTF-8 has a Vietnamese letter that no misreading makes: `đ`, `ơ`, `ư`, or one from U+1E80 to U+1EFF.
-    var hasUnicodeLetters: Bool {
-        indices.dropLast().contains { index in
-            switch (self[index], self[index + 1]) {
-            case (0xE1, 0xBA...0xBB), (0xC4, 0x91), (0xC6, 0xA1), (0xC6, 0xB0): true
-            default: false
-            }
-        }
     }
 }

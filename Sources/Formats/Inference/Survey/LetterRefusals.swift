@@ -4,18 +4,11 @@ import Tabular
 extension FileRefusal {
     private static let retyping: String = "the file mixes encodings: convert or retype such texts"
 
-    /// - Parameters:
-    ///   - encoding: what the letters look like.
-    ///   - isMixed: other texts are sound UTF-8.
-    static func notUTF8(
-        _ encoding: TextEncoding?, column: String? = nil, line: Int, isMixed: Bool = false
-    ) -> FileRefusal {
-        let remedy: OptionText =
-            encoding.map { "\(option: "encoding", $0.rawValue), or save the file as UTF-8" }
-            ?? "save the file as UTF-8, or name its encoding with \(option: "encoding")"
+    /// - Parameter isMixed: other texts are sound UTF-8.
+    static func notUTF8(column: String? = nil, line: Int, isMixed: Bool) -> FileRefusal {
+        let remedy: OptionText = "save the file as UTF-8, or name its encoding with \(option: "encoding")"
         return FileRefusal(
-            "the text is not UTF-8" + (encoding.map { "; it looks like \($0.rawValue)" } ?? ""), column: column,
-            line: line, remedy: isMixed ? "\(retyping)" : remedy)
+            "the text is not UTF-8", column: column, line: line, remedy: isMixed ? "\(retyping)" : remedy)
     }
 
     /// - Parameters:

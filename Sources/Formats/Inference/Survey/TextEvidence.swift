@@ -64,9 +64,8 @@ struct TextEvidence {
     mutating func addBroken(_ text: UnsafeRawBufferPointer, line: Int) {
         texts += 1
         guard text.contains(UInt8(ascii: "?")) else { return }
-        var (decoder, decoded): (TextDecoder, [UInt8]) = (TextDecoder(.windows1252), [])
-        decoder.decode(text, into: &decoded)
-        decoder.finish(into: &decoded)
+        var decoded: [UInt8] = []
+        TextEncoding.windows1252.decode(text, into: &decoded)
         if decoded.withUnsafeBytes(LetterDamage.of) == .questionMarks { add(.questionMarks, texts: 1, line: line) }
     }
 

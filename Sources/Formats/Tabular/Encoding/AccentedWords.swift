@@ -23,7 +23,7 @@ struct AccentedWords {
                 offset += 1
                 continue
             }
-            let scalar = UTF8Scalar(text, at: offset)
+            let scalar = text.scalar(at: offset)
             if !(0xC0..<0x250).contains(scalar.value), VietnameseLetter(scalar.value) == .none {
                 if hasAccent { add(text, start..<offset) }
                 (start, hasAccent) = (offset + scalar.length, false)
@@ -50,7 +50,7 @@ struct AccentedWords {
                 offset += 1
                 continue
             }
-            let scalar = UTF8Scalar(text, at: offset)
+            let scalar = text.scalar(at: offset)
             offset += scalar.length
             if VietnameseLetter.isMark(scalar.value) {
                 parts.add(mark: scalar.value)

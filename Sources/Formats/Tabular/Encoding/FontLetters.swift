@@ -1,10 +1,10 @@
 /// The codes of the fonts, as in two programs that convert them, UniKey (`data.cpp`) and xvnkb (`vni.h`). The codes of
 /// TCVN3 are also those of TCVN 5712:1993, without its capitals.
 enum FontLetters {
-    /// The character of a code of TCVN3; `UTF8Scalar.invalid` where it has none. Signs are those of Windows.
+    /// The character of a code of TCVN3; `noScalar` where it has none. Signs are those of Windows.
     static func tcvn3(_ code: UInt8) -> UInt32 { code < 0x80 ? UInt32(code) : tcvn3Upper[Int(code) - 0x80] }
 
-    /// The letter or sign of a code of VNI; `UTF8Scalar.invalid` for marks and where it has none.
+    /// The letter or sign of a code of VNI; `noScalar` for marks and where it has none.
     static func vni(_ code: UInt8) -> UInt32 { code < 0x80 ? UInt32(code) : vniUpper[Int(code) - 0x80] }
 
     /// The combining marks that a code of VNI sets on the letter before it, the second perhaps 0. Small and capital
@@ -45,10 +45,10 @@ enum FontLetters {
     }()
 
     private static func signs(to end: UInt8) -> [UInt32] {
-        (0x80..<end).map { WindowsCharacters.western[$0] ?? UTF8Scalar.invalid }
+        (0x80..<end).map { WindowsCharacters.western[$0] ?? .noScalar }
     }
 
     private static func scalars(_ text: String) -> [UInt32] {
-        text.unicodeScalars.map { $0 == "_" ? UTF8Scalar.invalid : $0.value }
+        text.unicodeScalars.map { $0 == "_" ? .noScalar : $0.value }
     }
 }

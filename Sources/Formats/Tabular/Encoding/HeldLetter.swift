@@ -1,3 +1,5 @@
+import Core
+
 /// The last vowel of a text, held back because marks may follow that belong to it.
 struct HeldLetter: Sendable {
     /// The held vowel; 0 if there is none.

@@ -41,10 +41,8 @@ package enum LetterDamage: Sendable, Equatable {
     private static func words(
         of text: UnsafeRawBufferPointer, as encoding: TextEncoding, _ buffer: inout [UInt8]
     ) -> AccentedWords {
-        var decoder = TextDecoder(encoding)
         buffer.removeAll(keepingCapacity: true)
-        decoder.decode(text, into: &buffer)
-        decoder.finish(into: &buffer)
+        encoding.decode(text, isUTF8: true, into: &buffer)
         return buffer.withUnsafeBytes { AccentedWords($0) }
     }
 
@@ -61,7 +59,7 @@ package enum LetterDamage: Sendable, Equatable {
                 offset += 1
                 continue
             }
-            let scalar = UTF8Scalar(text, at: offset)
+            let scalar = text.scalar(at: offset)
             offset += scalar.length
             if !isUTF8, scalar.value < 0x100 { continue }
             guard let byte = byte(for: scalar.value) else { return nil }
@@ -70,7 +68,7 @@ package enum LetterDamage: Sendable, Equatable {
                 missing -= 1
             } else {
                 if missing > 0 || byte < 0xC2 || byte > 0xF4 { isUTF8 = false }
-                missing = UTF8Scalar.length(lead: byte) - 1
+                missing = (~byte).leadingZeroBitCount - 1
             }
         }
         return isUTF8 && missing == 0

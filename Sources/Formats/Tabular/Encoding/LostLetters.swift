@@ -61,7 +61,7 @@ enum LostLetters {
                     return completes(parts, word, from: offset + 1)
                 }
             }
-            let scalar = UTF8Scalar(word, at: offset)
+            let scalar = word.scalar(at: offset)
             offset += scalar.length
             parts.add(VietnameseLetter(scalar.value))
         }

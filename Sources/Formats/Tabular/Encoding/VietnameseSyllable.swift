@@ -1,5 +1,5 @@
-/// The rule by which damaged letters and unknown encodings are found: every word of Vietnamese is one syllable, and of
-/// all ways to put letters together few make one.
+/// The rule by which damaged letters are found: every word of Vietnamese is one syllable, and of all ways to put
+/// letters together few make one.
 ///
 /// Both ways to place a tone mark are right, `hòa` and `hoà`, and any mix of capitals. Names of minorities, such as
 /// `Krông`, and loanwords mostly are no syllables.
@@ -9,7 +9,7 @@ package enum VietnameseSyllable {
         var parts = SyllableParts()
         var offset = 0
         while offset < word.count {
-            let scalar = UTF8Scalar(word, at: offset)
+            let scalar = word.scalar(at: offset)
             offset += scalar.length
             if VietnameseLetter.isMark(scalar.value) {
                 parts.add(mark: scalar.value)

@@ -55,26 +55,3 @@ struct WindowsCharacters: Sendable {
         return bytes
     }()
 }
-
-/// Text as Windows keeps it, one byte a character. Tone marks and their letters become one character.
-struct WindowsDecoder: LetterDecoder {
-    private let characters: WindowsCharacters
-    private var letter = HeldLetter()
-
-    init(_ characters: WindowsCharacters) { self.characters = characters }
-
-    mutating func decode(_ bytes: UnsafeRawBufferPointer, into out: inout [UInt8]) {
-        for byte in bytes {
-            guard let scalar = characters[byte] else {
-                letter.finish(into: &out)
-                out.append([UInt8].noText)
-                continue
-            }
-            // A mark that fits no letter of Vietnamese stays a character of its own: it is valid, if not composed.
-            if VietnameseLetter.isMark(scalar), letter.add(mark: scalar) { continue }
-            letter.take(scalar, into: &out)
-        }
-    }
-
-    mutating func finish(into out: inout [UInt8]) { letter.finish(into: &out) }
-}

@@ -1,27 +1,9 @@
 import Core
 import Glibc
 
-/// How the text of a file is written.
-package struct TextForm: Equatable, Sendable {
-    /// The encoding of the letters. Those of an old font may appear as other letters in a file of UTF-8 or UTF-16.
-    package var encoding = TextEncoding.utf8
-    /// The file's encoding, if its first bytes prove it.
-    package var certain: TextEncoding?
-    /// The length of the byte order mark.
-    package var start = 0
-
-    package init() {}
-
-    /// - Parameter given: what somebody says of the letters.
-    package init(_ bytes: [UInt8], given: TextEncoding?) {
-        let found = TextEncoding.certain(bytes)
-        certain = found?.encoding
-        start = found?.markBytes ?? 0
-        encoding = given ?? certain ?? .utf8
-    }
-}
-
-/// The text of a file from its beginning to its end, converted to UTF-8, block by block.
+/// The text of a file from its beginning to its end, block by block: in UTF-8, and without a byte order mark.
+///
+/// This is the one step in which a file's bytes become text. The reader of the text validates it, and names the line.
 package struct TextBlocks: ~Copyable {
     private enum Source {
         case file(InputFile)
@@ -31,50 +13,93 @@ package struct TextBlocks: ~Copyable {
 
     private let source: Source
     private let blockBytes: Int
+    private var form: TextForm?
+    /// The bytes of the source that were read.
     private var offset: Int
-    private var decoder: TextDecoder?
+    /// Bytes that were read and not yet appended.
+    private var held: [UInt8] = []
     private var raw: [UInt8] = []
+    private var isEnded: Bool = false
 
-    package init(_ file: InputFile, _ form: TextForm = TextForm(), blockBytes: Int = 1 << 18) {
+    /// - Parameter form: nil for UTF-8, or for what a byte order mark says.
+    package init(_ file: InputFile, _ form: TextForm? = nil, blockBytes: Int = 1 << 18) {
         source = .file(file)
-        offset = form.start
+        self.form = form
+        offset = form?.start ?? 0
         self.blockBytes = blockBytes
-        decoder = form.encoding == .utf8 ? nil : TextDecoder(form.encoding, file: form.certain)
     }
 
-    /// A pipe, which is read only once.
+    /// A pipe, which is read only once: UTF-8, or what a byte order mark says.
     package init(stream: Int32, name: String) {
         source = .stream(stream, name: name)
         offset = 0
         blockBytes = 1 << 18
     }
 
-    /// Appends the next bytes, about a block or as many as are asked for; false at the end.
-    package mutating func append(to text: inout [UInt8], atLeast wanted: Int = 0) throws(FileRefusal) -> Bool {
-        let capacity = max(blockBytes, wanted)
-        if raw.count < capacity { raw = [UInt8](repeating: 0, count: capacity) }
-        let count = try read(capacity)
-        offset += count
-        guard count > 0 else {
-            let before = text.count
-            decoder?.finish(into: &text)
-            decoder = nil
-            return text.count > before
-        }
-        guard decoder != nil else {
-            text += raw[..<count]
-            return true
-        }
-        raw.withUnsafeBytes { decoder?.decode(UnsafeRawBufferPointer(rebasing: $0[..<count]), into: &text) }
-        return true
+    /// The text of a whole file that is in memory.
+    package static func text(of bytes: [UInt8]) throws(FileRefusal) -> [UInt8] {
+        var blocks = TextBlocks(InputFile(bytes, name: ""))
+        var text: [UInt8] = []
+        while try blocks.append(to: &text) {}
+        return text
     }
 
+    /// Whether the file begins with a byte order mark. It is known after the first `append`.
+    var hasMark: Bool { form?.start ?? 0 > 0 }
+
+    /// Appends the next bytes, about a block or as many as are asked for; false at the end.
+    package mutating func append(to text: inout [UInt8], atLeast wanted: Int = 0) throws(FileRefusal) -> Bool {
+        let form = if let form { form } else { try begin() }
+        let capacity = max(blockBytes, wanted)
+        if form.encoding == .utf8, held.isEmpty {
+            let count = try read(capacity)
+            text += raw[..<count]
+            return count > 0
+        }
+        var searched = 0
+        while true {
+            // A row without a break in so many bytes is refused by its reader.
+            let takesAll = isEnded || form.encoding == .utf8 || held.count > InputLimits.rowBytes
+            if let end = takesAll ? held.count : held.withUnsafeBytes({ form.lastBreak(in: $0, from: searched) }) {
+                held[..<end].withUnsafeBytes { form.decode($0, into: &text) }
+                held.removeFirst(end)
+                return end > 0
+            }
+            searched = held.count
+            try hold(capacity)
+        }
+    }
+
+    /// Decides on the form, and passes the mark.
+    private mutating func begin() throws(FileRefusal) -> TextForm {
+        let found: TextForm
+        if case .file(let file) = source {
+            found = try TextForm(file)
+            offset = found.start
+        } else {
+            while !isEnded, held.count < TextForm.headBytes, !held.contains(0x0A) { try hold(blockBytes) }
+            found = try TextForm(head: Array(held.prefix(TextForm.headBytes)), given: nil)
+            held.removeFirst(found.start)
+        }
+        form = found
+        return found
+    }
+
+    private mutating func hold(_ capacity: Int) throws(FileRefusal) {
+        let count = try read(capacity)
+        held += raw[..<count]
+    }
+
+    /// Reads into `raw`, and returns the count; 0 at the end.
     private mutating func read(_ capacity: Int) throws(FileRefusal) -> Int {
+        guard !isEnded else { return 0 }
+        if raw.count < capacity { raw = [UInt8](repeating: 0, count: capacity) }
+        var count: Int
         switch source {
-        case let .file(file):
+        case .file(let file):
             var refusal: FileRefusal?
             let offset = offset
-            let count = raw.withUnsafeMutableBytes { raw -> Int in
+            count = raw.withUnsafeMutableBytes { raw -> Int in
                 do throws(FileRefusal) {
                     return try file.read(at: offset, into: UnsafeMutableRawBufferPointer(rebasing: raw[..<capacity]))
                 } catch {
@@ -83,14 +108,12 @@ package struct TextBlocks: ~Copyable {
                 }
             }
             if let refusal { throw refusal }
-            return count
-        case let .stream(file, name):
-            while true {
-                let count = Glibc.read(file, &raw, capacity)
-                if count < 0, errno == EINTR { continue }
-                guard count >= 0 else { throw FileRefusal(FileError(operation: "read", path: name, code: errno)) }
-                return count
-            }
+        case .stream(let file, let name):
+            repeat { count = Glibc.read(file, &raw, capacity) } while count < 0 && errno == EINTR
+            guard count >= 0 else { throw FileRefusal(FileError(operation: "read", path: name, code: errno)) }
         }
+        offset += count
+        isEnded = count == 0
+        return count
     }
 }

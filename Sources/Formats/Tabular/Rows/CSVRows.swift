@@ -13,8 +13,8 @@ package final class CSVRows: RowReader {
     /// The line after the last row.
     package private(set) var line = 1
     private var isEnded = false
-    private var isBegun = false
-    package private(set) var hasByteOrderMark = false
+    /// Whether the file begins with a byte order mark. It is known after the first row.
+    package var hasByteOrderMark: Bool { source.hasMark }
     /// The last row ended with the file, and not with its line.
     package private(set) var endsWithoutLineEnd = false
 
@@ -26,7 +26,6 @@ package final class CSVRows: RowReader {
 
     /// The next row that is not an empty line.
     package func next(_ row: inout FileRow) throws(FileRefusal) -> Bool {
-        if !isBegun { try skipByteOrderMark() }
         while true {
             row.reset(line: line)
             var scan = Scan(separator: separator, isStrict: isStrict, isLast: isEnded)
@@ -56,13 +55,6 @@ package final class CSVRows: RowReader {
                 line: line)
         }
         isEnded = !(try source.append(to: &buffer, atLeast: buffer.count))
-    }
-
-    private func skipByteOrderMark() throws(FileRefusal) {
-        isBegun = true
-        while buffer.count < 3, !isEnded { try fill() }
-        hasByteOrderMark = buffer.starts(with: [0xEF, 0xBB, 0xBF])
-        if hasByteOrderMark { position = 3 }
     }
 }
 

@@ -114,10 +114,7 @@ package final class JSONRows: RowReader {
             line += 1
             let isEmpty = buffer[text].allSatisfy { $0 == 0x20 || $0 == 0x09 || $0 == 0x0D }
             if isEmpty { continue }
-            row.fault = buffer.withUnsafeBytes { bytes in
-                let start = line == 2 && bytes[text].starts(with: [0xEF, 0xBB, 0xBF]) ? 3 : 0
-                return cells.read(UnsafeRawBufferPointer(rebasing: bytes[text].dropFirst(start)), into: &row)
-            }
+            row.fault = buffer.withUnsafeBytes { cells.read(UnsafeRawBufferPointer(rebasing: $0[text]), into: &row) }
             return true
         }
     }
