@@ -160,7 +160,7 @@ class Restored(Case):
         self.copy(DELETE, status=69)
         for node in nodes:
             node.rename(node.with_suffix(".former"))
-        cluster.kho("node restore last.kho --key backup.key --config n1.toml")
+        cluster.kho("node restore last.kho --backup-key backup.key --config n1.toml")
         cluster.revive()
         until(lambda: cluster.kho(f"member add --learner {cluster.listen['q1']['admin']}", check=False))
         self.copy(DELETE, status=69)

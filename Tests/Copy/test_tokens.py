@@ -13,7 +13,7 @@ def register_gateway(cluster):
     cluster.kho("cert client --role gateway --agency owner --system bus --name bus")
     cluster.kho(
         f"context add bus --endpoints {cluster.listen['q1']['client']} --ca certificates/ca.crt "
-        "--cert certificates/bus.crt --key certificates/bus.key"
+        "--cert certificates/bus.crt --cert-key certificates/bus.key"
     )
     cluster.apply({"kind": "principal", "agency": "owner", "code": "bus", "role": "gateway"})
     command = "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 | tee sign.key | openssl pkey -pubout"

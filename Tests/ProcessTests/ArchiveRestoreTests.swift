@@ -41,7 +41,7 @@ extension ProcessTests {
         }
 
         var data: String { small.cluster.nodes[0].dataFolder }
-        var source: [String] { [archive.folder, "--key", archive.keyFile] }
+        var source: [String] { [archive.folder, "--backup-key", archive.keyFile] }
         var restore: [String] { ["node", "restore"] + source + ["--config", small.cluster.nodes[0].configuration] }
         var extract: [String] { ["node", "extract"] + source + ["--scratch", archive.scratch, "--dataset"] }
 

@@ -80,7 +80,7 @@ extension ProcessTests {
             rename(path, folder + "/aside")
             #expect(try drill().status == 2, "\(path)")
             if path.hasSuffix(".piece") {
-                #expect(try kho(["archive", "verify", far, "--key", key]).status == 2, "\(path)")
+                #expect(try kho(["archive", "verify", far, "--backup-key", key]).status == 2, "\(path)")
             }
             rename(folder + "/aside", path)
         }
@@ -102,7 +102,7 @@ extension ProcessTests {
 
         // The query node is lost with its files.
         FileAccess.removeTree(try small.query.folder)
-        let logs: CommandResult = try kho(["archive", "logs", far, "--key", key, "--to", folder + "/logs"])
+        let logs: CommandResult = try kho(["archive", "logs", far, "--backup-key", key, "--to", folder + "/logs"])
         #expect(logs.status == 0, "\(logs.errors)")
         #expect(Files.names(in: folder + "/logs").contains { $0.hasPrefix("n1-audit-") })
         let search: [String] = ["disclosure", "search", "--files", folder + "/logs", "--person", "N1", "--for-person"]

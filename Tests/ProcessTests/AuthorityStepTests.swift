@@ -40,7 +40,7 @@ extension ProcessTests {
         #expect(early.status == 64 && early.errors.contains("n1, n2 do not trust the new authority"), "\(early.errors)")
         // An administrator who is locked out already learns it from the handshake.
         try cluster.command(["cert", "renew", "admin", "--yes", "--dir", office])
-        let own = ["--cert", office + "/admin.crt", "--key", office + "/admin.key", "--ca", office + "/ca.crt"]
+        let own = ["--cert", office + "/admin.crt", "--cert-key", office + "/admin.key", "--ca", office + "/ca.crt"]
         let blind = try cluster.run(["cert", "renew", "--timeout", "3s", "--dir", office] + own)
         #expect(blind.status == 64 && blind.errors.contains("the nodes refuse your certificate"), "\(blind.errors)")
         try hand("ca.crt")

@@ -39,7 +39,9 @@ extension ProcessTests {
         try await small.succeed(["import", "things", "-f", file, "--exact"], as: "s1")
         try await small.succeed(["put", "things", "later", "name=b"], as: "s1")
 
-        let extract = ["node", "extract", backup, "--key", key, "--dataset", "things", "--format", "jsonl", "--to"]
+        let extract = [
+            "node", "extract", backup, "--backup-key", key, "--dataset", "things", "--format", "jsonl", "--to",
+        ]
         let mirror = ["import", "things", "-f", file, "--exact", "--mirror", "--remove-at-most", "1"]
         for words in [
             extract + [backup], extract + [key], mirror + ["--rejects", file],
@@ -54,7 +56,7 @@ extension ProcessTests {
         #expect(trimming.errors.contains("line 1") && trimming.errors.contains("--exact"), "\(trimming.errors)")
         let spoiled = try await small.succeed(["cluster", "verify"])
         try await small.succeed(mirror, as: "s1")
-        let verified = try cluster.command(["node", "verify", backup, "--key", key])
+        let verified = try cluster.command(["node", "verify", backup, "--backup-key", key])
         #expect(verified.hasPrefix("backup of cluster small (") && verified.contains("\ndata up to log index "))
         let content = String(try #require(verified.split(whereSeparator: \.isWhitespace).last))
         #expect(try await small.succeed(["cluster", "verify"]).contains(content) && !spoiled.contains(content))
@@ -67,8 +69,8 @@ extension ProcessTests {
 
         guard geteuid() == 0 else { return }
         try await aFullDiskRecovers(small)
-        try await rootLeavesNothingOfItsOwn(small, restoring: ["node", "restore", backup, "--key", key])
-        try await aFullDiskIsNamed(by: ["node", "verify", backup, "--key", key])
+        try await rootLeavesNothingOfItsOwn(small, restoring: ["node", "restore", backup, "--backup-key", key])
+        try await aFullDiskIsNamed(by: ["node", "verify", backup, "--backup-key", key])
     }
 
     private func rootLeavesNothingOfItsOwn(_ small: SmallCluster, restoring restore: [String]) async throws {
@@ -91,7 +93,7 @@ extension ProcessTests {
         let names = (1...4).map { "n1-2020-01-0\($0)T00-00-00Z-verified.kho" }
         for name in names { try Files.write([UInt8](repeating: 1, count: 512 << 10), to: folder + "/" + name) }
         let backup = ["node", "backup", "--local", folder, "--config", try small.storage.configuration, "--keep"]
-        let verify = ["node", "verify", small.folder + "/good.kho", "--key", small.folder + "/backup.key"]
+        let verify = ["node", "verify", small.folder + "/good.kho", "--backup-key", small.folder + "/backup.key"]
         for words in [backup + ["30d"], verify + ["--scratch", folder]] {
             let full = try small.cluster.run(words)
             #expect(full.status == 1 && full.errors.contains("no space is left"), "\(full.errors)")

@@ -24,7 +24,7 @@ extension ProcessTests {
         }
 
         func restore(_ file: String, key: String, to node: String = "n1") throws -> CommandResult {
-            try cluster.run(["node", "restore", file, "--key", key, "--config", cluster.node(node)?.configuration ?? "", "-o", "json"])
+            try cluster.run(["node", "restore", file, "--backup-key", key, "--config", cluster.node(node)?.configuration ?? "", "-o", "json"])
         }
     }
 
@@ -59,7 +59,7 @@ extension ProcessTests {
         let taken = try Self.document(try await world.succeed(["node", "backup", "n2", early, "-o", "json"]))
         #expect(taken["schema"]?.string == "kho.node.backup/1" && (taken["entries"]?.int ?? 0) > 0)
         #expect(taken["bytes"]?.int == Int64(try Files.bytes(early).count))
-        let verified = try Self.document(try await world.succeed(["node", "verify", early, "--key", key, "-o", "json"]))
+        let verified = try Self.document(try await world.succeed(["node", "verify", early, "--backup-key", key, "-o", "json"]))
         #expect(verified["appliedIndex"] == taken["appliedIndex"])
         isEnough.store(true, ordering: .relaxed)
         #expect(try await writing.value > 0)
@@ -67,7 +67,7 @@ extension ProcessTests {
         // Nobody writes now: the digests are the cluster's own.
         let records = try await world.equalRecords(of: DemoCatalogue.households)
         _ = try await world.succeed(["node", "backup", "n3", late])
-        let held = try Self.document(try await world.succeed(["node", "verify", late, "--key", key, "-o", "json"]))
+        let held = try Self.document(try await world.succeed(["node", "verify", late, "--backup-key", key, "-o", "json"]))
         let figures = try #require(await world.ask("cluster.figures").first?.answer["datasets"]?.array)
         let datasets = held["datasets"]?.array
         #expect(datasets?.map { Document.object($0.members?.filter { $0.name != "content" } ?? []) } == figures)
@@ -136,10 +136,10 @@ extension ProcessTests {
         try Files.write(changed, to: altered)
         _ = try await world.run(["node", "backup-key", wrong])
         for (name, with, words) in [(cut, key, "before its last frame"), (altered, key, "was changed"), (file, wrong, "another key"), (key, key, "not a backup")] {
-            let verified = try await world.run(["node", "verify", name, "--key", with])
+            let verified = try await world.run(["node", "verify", name, "--backup-key", with])
             #expect(verified.status == 2 && verified.errors.contains(words), "\(verified.errors)")
         }
-        let noKey = try await world.run(["node", "verify", file, "--key", file])
+        let noKey = try await world.run(["node", "verify", file, "--backup-key", file])
         #expect(noKey.status == 65 && noKey.errors.contains("64 hexadecimal digits"), "\(noKey.errors)")
         // A key is never overwritten.
         #expect(try await world.run(["node", "backup-key", key]).status == 1)

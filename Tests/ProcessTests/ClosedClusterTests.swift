@@ -85,7 +85,9 @@ extension ProcessTests {
         try await erase("N3")
         try await backUp()
         try await small.succeed(["cluster", "health"])
-        try await small.succeed(["archive", "list", small.folder + "/near", "--key", small.folder + "/backup.key"])
+        try await small.succeed([
+            "archive", "list", small.folder + "/near", "--backup-key", small.folder + "/backup.key",
+        ])
         #expect(try cluster.run(["audit", "-o", "csv"]).output.contains("put back to a snapshot"))
 
         try await rewind()
@@ -106,7 +108,7 @@ extension ProcessTests {
         cluster.killAll()
         for node in try [small.storage, small.query] { FileAccess.removeTree(node.dataFolder) }
         try cluster.command([
-            "node", "restore", backup, "--key", small.folder + "/backup.key", "--config",
+            "node", "restore", backup, "--backup-key", small.folder + "/backup.key", "--config",
             try small.storage.configuration,
         ])
         try cluster.startAll()

@@ -150,7 +150,7 @@ extension ProcessTests {
         #expect(try await counted() == "so/app,4,5,0,0")
         cluster.killAll()
         for node in [first, query] { FileAccess.removeTree(node.dataFolder) }
-        try cluster.command(["node", "restore", backup, "--key", backupKey, "--config", first.configuration])
+        try cluster.command(["node", "restore", backup, "--backup-key", backupKey, "--config", first.configuration])
         for node in [first, query] { try cluster.start(node.name) }
         _ = try await counted()
         let short = try cluster.run(["disclosure", "report", year, "-o", "json"])

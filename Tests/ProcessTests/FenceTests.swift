@@ -133,7 +133,7 @@ extension ProcessTests {
         try await sites.form()
         try await sites.until("node backup n1 \(backup)", at: "n1")
         let spare = try sites.node("n3").configuration
-        try sites.cluster.command(["node", "restore", backup, "--key", sites.key, "--config", spare])
+        try sites.cluster.command(["node", "restore", backup, "--backup-key", sites.key, "--config", spare])
         try sites.start("n3")
         #expect(try await sites.add("n5", at: "n3").contains("still runs, so this one is a trial"))
 

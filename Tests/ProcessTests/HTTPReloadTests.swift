@@ -105,7 +105,7 @@ extension ProcessTests {
             #expect(try read() == 503)
             try await bus.says("this certificate of a1/web was revoked")
             let told = try cluster.run([
-                "count", "none", "--cert", small.folder + "/own.crt", "--key", small.folder + "/own.key",
+                "count", "none", "--cert", small.folder + "/own.crt", "--cert-key", small.folder + "/own.key",
             ])
             #expect(told.status == 77 && told.errors.contains("was revoked"), "\(told.errors)")
             try install(".crt")

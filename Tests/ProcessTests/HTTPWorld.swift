@@ -80,7 +80,7 @@ import Tabular
 
     static func token(of system: String, _ world: World) async throws -> String {
         let arguments = [
-            "token", "make", "--key", world.folder + "/bus.key", "--issuer", "lgsp.example.vn", "--aud", "kho",
+            "token", "make", "--signing-key", world.folder + "/bus.key", "--issuer", "lgsp.example.vn", "--aud", "kho",
             "--subject", system,
             "--expires", "1h",
         ]

@@ -48,10 +48,12 @@ extension ProcessTests {
         try user.expect(user.run("stop", user.path))
         for node in ["n1", "q1"] { FileAccess.removeTree("\(user.path)/\(node)/data") }
         let dry: CommandResult = try user.expect(
-            user.runInside("node", "restore", half.backup, "--key", "backup.key", "--config", "n1.toml", "--dry-run"))
+            user.runInside(
+                "node", "restore", half.backup, "--backup-key", "backup.key", "--config", "n1.toml", "--dry-run"))
         #expect(dry.errors.contains("repeat any erasure or revocation"))
         #expect(dry.errors.contains("has an archive of this cluster"))
-        try user.expect(user.runInside("node", "restore", half.backup, "--key", "backup.key", "--config", "n1.toml"))
+        try user.expect(
+            user.runInside("node", "restore", half.backup, "--backup-key", "backup.key", "--config", "n1.toml"))
         try user.expect(user.start())
         let resumed: CommandResult = try half.resume()
         #expect(resumed.status == 65)

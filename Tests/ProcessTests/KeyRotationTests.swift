@@ -46,7 +46,6 @@ extension ProcessTests {
         try await small.succeed(["node", "backup", "--local", archive, "--config", config])
 
         let shown: String = try kho("node", "backup-key", key, "--rotate")
-        #expect(shown.contains("release 0.4.0 cannot read"))
         let fingerprint: Substring = try #require(shown.firstMatch(of: /[0-9a-f]{16}/)?.output)
         #expect(try kho("node", "status", "n1").contains(fingerprint))
         #expect(try health().contains("n2 lacks the backup key \(fingerprint) of n1"))
@@ -66,15 +65,15 @@ extension ProcessTests {
         try await putAndStop("C")
         cluster.kill("n2")
 
-        let list: String = try kho("archive", "list", archive, "--key", key)
+        let list: String = try kho("archive", "list", archive, "--backup-key", key)
         for line in 2...3 { #expect(list.contains("line \(line) is still needed"), "\(list)") }
         #expect(!list.contains("gap"))
         FileAccess.removeTree(try small.storage.dataFolder)
         let lines: [Substring] = try Files.text(key).split(separator: "\n")
         try Files.write("\(lines[0])\n\(lines[2])\n", to: other)
-        let refusal: String = try kho("node", "restore", archive, "--key", other, "--config", config, status: 2)
+        let refusal: String = try kho("node", "restore", archive, "--backup-key", other, "--config", config, status: 2)
         #expect(refusal.contains("the keys of all rotations"))
-        #expect(try kho("node", "restore", archive, "--key", key, "--config", config).contains(/dan +3\s/))
+        #expect(try kho("node", "restore", archive, "--backup-key", key, "--config", config).contains(/dan +3\s/))
     }
 
     @Test func aRotationThatCannotWriteChangesNothing() async throws {

@@ -23,7 +23,7 @@ extension ProcessTests {
         let query = try cluster.run(["node", "recover", "--config", small.query.configuration, "--dry-run"])
         #expect(query.status == 64 && query.errors.contains("remove listen.client"), "\(query.errors)")
 
-        let restore = ["node", "restore", backup, "--key", key, "--config", node.configuration]
+        let restore = ["node", "restore", backup, "--backup-key", key, "--config", node.configuration]
         let kill = ["-f", "-qq", "-o", "/dev/null", "-P", node.dataFolder + "/identity.new"]
         _ = try ChildProcess.run("/usr/bin/strace", kill + ["-e", "inject=write:signal=KILL", cluster.kho] + restore)
         try #require(Files.exists(node.dataFolder + "/state") && !Files.exists(node.dataFolder + "/identity"))

@@ -162,7 +162,9 @@ extension ProcessTests {
 
         try await small.succeed(["delete", "things", "k1", "--yes"], as: "s1")
         let lost = small.folder + "/things.jsonl", backup = backups + "/" + (names.last ?? "")
-        try cluster.command(["node", "extract", backup, "--key", key, "--dataset", "things", "--to", lost, "--force"])
+        try cluster.command([
+            "node", "extract", backup, "--backup-key", key, "--dataset", "things", "--to", lost, "--force",
+        ])
         #expect(try Files.text(lost).split(separator: "\n").count == 3)
         try await small.succeed(["import", "things", "-f", lost], as: "s1")
         #expect(try await small.succeed(["get", "things", "k1", "-o", "csv"], as: "s1").contains("v1"))

@@ -13,7 +13,7 @@ extension ProcessTests {
         try cluster.command(["node", "backup", "n1", backup])
         let (second, third) = (try #require(cluster.node("n2")), try #require(cluster.node("n3")))
         let recover = ["node", "recover", "--cluster", "members", "--config"]
-        let restore = ["node", "restore", backup, "--key", key, "--config", third.configuration]
+        let restore = ["node", "restore", backup, "--backup-key", key, "--config", third.configuration]
         func expectRefused(_ words: [String], _ reason: String) async throws {
             var errors = ""
             try await wait(for: reason, seconds: 30, saying: { errors }) {

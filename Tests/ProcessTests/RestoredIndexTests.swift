@@ -25,7 +25,9 @@ extension ProcessTests {
         #expect(try await index(of: old)?["entries"] == 512)
         old.cluster.killAll()
 
-        try new.cluster.command(["node", "restore", backup, "--key", key, "--config", try new.storage.configuration])
+        try new.cluster.command([
+            "node", "restore", backup, "--backup-key", key, "--config", try new.storage.configuration,
+        ])
         try new.cluster.start("n1")
         try await wait(for: "the build", seconds: 40) { try await self.index(of: new)?["state"] == "ready" }
         let built = try await index(of: new), number = try #require(built?["number"]?.int)

@@ -143,7 +143,7 @@ extension ProcessTests {
         try other.makeConsumer(agency: DemoCatalogue.tax.agency, system: DemoCatalogue.tax.system, name: "tax")
         let get = ["get", DemoCatalogue.households, "2400000017", "--timeout", "5s"]
         // Of another authority, though it says the same cluster and a known system: both sides end the handshake.
-        let forged = ["--cert", other.certificates + "/tax.crt", "--key", other.certificates + "/tax.key"]
+        let forged = ["--cert", other.certificates + "/tax.crt", "--cert-key", other.certificates + "/tax.key"]
         expect(try await world.run(get + forged, as: "tax"), 69, "another authority issued it")
         // A consumer that the catalogue does not know; a node's certificate; an administrator's.
         expect(try await world.run(get, as: "stranger"), 77, "KHO-2001")

@@ -67,7 +67,7 @@ import Testing
             """, to: file("all.yaml"))
         try kho("apply -f all.yaml")
         try kho("cert client --role consumer --agency other --system reader --name reader --dir data/certificates")
-        let files: String = "--cert data/certificates/reader.crt --key data/certificates/reader.key"
+        let files: String = "--cert data/certificates/reader.crt --cert-key data/certificates/reader.key"
         try kho("context add reader --endpoints 127.0.0.1:\(user.port) \(files) --ca data/certificates/ca.crt")
     }
 
@@ -103,7 +103,7 @@ import Testing
         let undo: String = "dataset undo people --since \(first) --until \(last)"
         #expect(try kho(undo + " --context reader", status: 77).errors.contains("only a system of agency my-agency"))
         try kho("node backup-key other.key")
-        #expect(try kho(undo + " --context owner --key other.key", status: 65).errors.contains("another key"))
+        #expect(try kho(undo + " --context owner --backup-key other.key", status: 65).errors.contains("another key"))
         #expect(try kho(undo + " --context owner", status: 64).errors.contains("--change-at-most 109"))
         try kho(undo + " --context owner --change-at-most 108", status: 65)
         try expectNoCopyOutlastsItsUse(undo + " --context owner", last: last)
@@ -162,7 +162,7 @@ import Testing
         try kho("delete people k2 --yes --context owner")
         try kho("update people k3 name=newer --context owner")
 
-        let extract = "node extract old.kho --key data/backup.key --dataset people --to old.jsonl"
+        let extract = "node extract old.kho --backup-key data/backup.key --dataset people --to old.jsonl"
         #expect(try kho(extract).errors.contains("takes back later corrections"))
         try kho(extract + " --definition people.yaml")
         try kho("diff -f people.yaml")
@@ -261,7 +261,9 @@ import Testing
 
         let undone: Document = try json("dataset undo people --since \(moment + 1) --context owner")
         #expect(["restored", "erased"].map { undone[$0] } == [0, 2])
-        #expect(try kho("node extract data/archive --key data/backup.key --dataset people --at \(moment)").output == "")
+        #expect(
+            try kho("node extract data/archive --backup-key data/backup.key --dataset people --at \(moment)").output
+                == "")
         #expect(try files(with: "Erased-Name") != "")
         try kho("node rewrite --all")
         #expect(try files(with: "Erased-Name") == "")

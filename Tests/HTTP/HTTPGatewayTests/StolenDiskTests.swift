@@ -35,7 +35,9 @@ struct StolenDiskTests {
         #expect(try cluster.run(timer).errors == "")
         #expect(Files.names(in: cluster.nodes[0].folder + "/scratch") == [])
         let name: String = try #require(Files.names(in: backups.folder).first { $0.hasSuffix("-verified.kho") })
-        let verify: [String] = ["node", "verify", backups.folder + "/" + name, "--key", key, "--scratch", disk.folder]
+        let verify: [String] = [
+            "node", "verify", backups.folder + "/" + name, "--backup-key", key, "--scratch", disk.folder,
+        ]
         let limited: CommandResult = try ChildProcess.run(
             "/usr/bin/prlimit", ["--as=\(4 << 30)", cluster.kho] + verify)
         #expect(limited.status == 0, "\(limited.errors)")

@@ -20,7 +20,7 @@ def prepare(rig: Rig) -> int:
     for agency in "owner", "tax":
         name = f"of-{agency}"
         rig.kho(*f"cert client --role consumer --agency {agency} --system system --name {name} --dir {folder}".split())
-        files = f"--cert {folder}/{name}.crt --key {folder}/{name}.key --ca {folder}/ca.crt"
+        files = f"--cert {folder}/{name}.crt --cert-key {folder}/{name}.key --ca {folder}/ca.crt"
         rig.kho("context", "add", name, "--endpoints", f"127.0.0.1:{port}", *files.split())
     communes = ["key,name", *(f"{code},{name}" for code, name in COMMUNES.items())]
     households = ["cccd,name,commune", *(f"024{n:09},Chủ hộ {n},{list(COMMUNES)[n % 3]}" for n in range(1236))]
