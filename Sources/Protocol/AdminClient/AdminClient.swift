@@ -5,6 +5,9 @@ import Wire
 
 /// Asks the administration port of a cluster's nodes, one after the other until one can answer.
 package final class AdminClient: Sendable {
+    /// The `path` of the error for a node that is older than the last release.
+    package static let oldReleasePath: String = "release"
+
     private let requester: AdminRequester
 
     /// An answer, with the form in which it came.
@@ -56,9 +59,23 @@ package final class AdminClient: Sendable {
         try await call(.stewardship, StewardshipRequest(method: method, body: body), deadline: deadline)
     }
 
-    /// Sends a request as it is, and checks neither it nor the answer.
+    /// Sends a request as it is, and checks neither it nor the answer. A node before the last release gets none.
     package func send(_ request: AdminRequest, isRepeatable: Bool, deadline: Duration? = nil) async throws(KhoError) -> AdminReply {
-        try await requester.send(request, isRepeatable: isRepeatable, deadline: deadline)
+        try await requester.send(request, isRepeatable: isRepeatable, deadline: deadline) { welcome in
+            // A restoration must know whether the cluster of its data still runs, whatever its release is.
+            request.method == AdminMethod.nodePosition.rawValue ? nil : Self.refusal(of: welcome)
+        }
+    }
+
+    /// Why the node is not asked; nil if it runs the last release or a later one. An older node would ignore members of
+    /// requests, and leave out members of answers.
+    private static func refusal(of welcome: Welcome) -> KhoError? {
+        func numbers(_ version: String) -> [Int] { version.split(separator: ".").map { Int($0) ?? 0 } }
+        guard let oldest = Level.oldestServed.release,
+            numbers(welcome.nodeVersion).lexicographicallyPrecedes(numbers(oldest))
+        else { return nil }
+        let detail = "\(welcome.node) runs khod \(welcome.nodeVersion), which is older than \(oldest)"
+        return .node(WireError(.unsupported, path: oldReleasePath, detail: detail))
     }
 
     /// The node that the client is connected to; connects if need be.

@@ -29,10 +29,10 @@ package struct AccessExplanation: AdminObject {
     /// `visible`, `hidden` or `absent`; nil if the request names no key.
     package var record: String?
     package var fields: [Field] = []
-    /// Agreements that grant nothing now, and why. Release 0.1.0 does not say.
-    package var notInForce: [String]?
+    /// Agreements that grant nothing now, and why.
+    package var notInForce: [String] = []
     package var warnings: [String] = []
-    /// The request's action. Release 0.1.0 ignores it, and sends none.
+    /// The request's action.
     package var action: String?
     /// For the action `write`: whether records may be put and deleted.
     package var allowsWholeRecords: Bool?
@@ -45,7 +45,7 @@ package struct AccessExplanation: AdminObject {
         coder.required("actions", &actions)
         coder.required("record", &record)
         coder.required("fields", &fields)
-        coder.optional("notInForce", &notInForce)
+        coder.required("notInForce", &notInForce)
         coder.required("warnings", &warnings)
         coder.optional("action", &action)
         coder.optional("wholeRecords", &allowsWholeRecords)

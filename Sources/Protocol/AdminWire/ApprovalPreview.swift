@@ -35,8 +35,7 @@ package struct ApprovalPreview: Sendable {
     /// The code of the consumer's last agreement, and what this one gives beyond it.
     package let beyondLast: (agreement: String, excesses: [Excess])
 
-    /// What the right to write allows, and the unique fields that it does not reach. Nil without that right, and from
-    /// nodes up to release 0.7.0.
+    /// What the right to write allows, and the unique fields that it does not reach. Nil without that right.
     package let writes: (adds: Bool, deletes: Bool, lacksProbe: [String])?
 
     package init(_ answer: Document) {

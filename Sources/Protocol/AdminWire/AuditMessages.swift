@@ -99,7 +99,7 @@ package struct AuditAct: AdminObject {
     /// The index of the command's log entry.
     package var index: Int64?
     package var remote = ""
-    /// The id of the cluster whose log that is. Release 0.3.0 does not write it.
+    /// The id of the cluster whose log that is. The files of release 0.3.0 lack it.
     package var clusterID: String?
     /// The letter that an administrator names in a steward method.
     package var reference: String?

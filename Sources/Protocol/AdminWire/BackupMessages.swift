@@ -1,12 +1,12 @@
 /// The request of `node.backup`.
 package struct BackupRequest: AdminRequestBody {
-    /// The client will send `node.backup.end`. Otherwise the backup counts when its last piece is sent.
-    package var confirms = false
-
     package init() {}
-    package init(confirms: Bool) { self.confirms = confirms }
 
-    package mutating func codeMembers(_ coder: inout MemberCoder) { coder.flag("confirms", &confirms) }
+    /// Without `confirms`, a node of release 0.8.0 would not wait for `node.backup.end`.
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        var confirms = true
+        coder.required("confirms", &confirms)
+    }
 }
 
 /// The answer of `node.backup`.
@@ -18,14 +18,13 @@ package struct BackupStart: AdminObject {
     package var appliedIndex: Int64 = 0
     /// Entries of the state that the backup will hold.
     package var entries: Int64 = 0
-    /// The data's origin; nil from releases up to 0.3.0, which also lack `node.backup.end`.
-    package var origin: Origin?
+    package var origin: Origin = Origin()
     /// No leader confirmed the state when the backup began, so it may lack acknowledged writes.
     package var mayLackWrites = false
 
     package init() {}
     package init(
-        name: String, backup: Int64, appliedIndex: Int64, entries: Int64, origin: Origin?, mayLackWrites: Bool = false
+        name: String, backup: Int64, appliedIndex: Int64, entries: Int64, origin: Origin, mayLackWrites: Bool = false
     ) {
         (self.name, self.backup, self.appliedIndex, self.entries) = (name, backup, appliedIndex, entries)
         (self.origin, self.mayLackWrites) = (origin, mayLackWrites)
@@ -36,7 +35,7 @@ package struct BackupStart: AdminObject {
         coder.required("backup", &backup)
         coder.required("appliedIndex", &appliedIndex)
         coder.required("entries", &entries)
-        coder.group(&origin, marker: "clusterID")
+        origin.codeMembers(&coder)
         coder.flag("mayLackWrites", &mayLackWrites)
     }
 
@@ -154,7 +153,7 @@ package struct BackupStatus: AdminObject {
     package var hasKey = false
     /// The age of the data in its newest stored backup, by its own clock; nil if it knows of none.
     package var ageSeconds: Int64?
-    /// Of the keys in its key file, the sealing one first; nil if it reads none, or runs an older release.
+    /// Of the keys in its key file, the sealing one first; nil if it reads none.
     package var fingerprints: [String]?
     /// The path of its key file, if that is missing, unreadable or invalid.
     package var unreadableKey: String?

@@ -3,10 +3,10 @@ import Core
 /// The request of `catalogue.list`.
 package struct ListRequest: AdminRequestBody {
     package var kind = ""
-    /// Whether objects come with their stamps and pauses, in the member `meta`. Older nodes ignore it.
+    /// Whether objects come with their stamps and pauses, in the member `meta`.
     package var meta = false
 
-    /// Whether the answer may be an `ObjectPage`. Nodes up to release 0.7.0 ignore this member and the following ones.
+    /// Whether the answer may be an `ObjectPage`.
     package var isPaged: Bool = false
     /// Whether the node is to hold the catalogue also if one page has all objects.
     package var holds: Bool = false
@@ -108,19 +108,18 @@ package struct ApplyRequest: AdminRequestBody {
 /// The answer of `catalogue.apply`.
 package struct ApplyAnswer: AdminObject {
     package var object = ChangedObject()
-    /// Release 0.1.0 does not send them.
-    package var lines: [ChangeLine]?
+    package var lines: [ChangeLine] = []
     /// The index of the log entry; nil if no entry was written.
     package var index: Int64?
 
     package init() {}
-    package init(object: ChangedObject, lines: [ChangeLine]?, index: Int64?) {
+    package init(object: ChangedObject, lines: [ChangeLine], index: Int64?) {
         (self.object, self.lines, self.index) = (object, lines, index)
     }
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
         object.codeMembers(&coder)
-        coder.optional("lines", &lines)
+        coder.required("lines", &lines)
         coder.optional("index", &index)
     }
 }
@@ -129,7 +128,7 @@ package struct ApplyAnswer: AdminObject {
 package struct ChangeRequest: AdminRequestBody {
     package var changes: [ApplyRequest] = []
     package var isDryRun = false
-    /// Whether the node is to hold a dry run's result for the next one. Nodes up to release 0.7.0 ignore it.
+    /// Whether the node is to hold a dry run's result for the next one.
     package var holds: Bool = false
     /// `held` of the previous dry run, whose result this one changes further.
     package var held: Int64?
@@ -163,7 +162,7 @@ package struct ChangeAnswer: AdminObject {
     package var level: Int64 = 0
     /// The number under which the node holds a dry run's result; without `holds`, the request's `held`.
     package var held: Int64?
-    /// The version of the catalogue after the request. Nodes up to release 0.8.0 name neither this nor any risks.
+    /// The version of the catalogue after the request. Nodes of release 0.8.0 name neither this nor any risks.
     package var policyIndex: Int64?
 
     package init() {}

@@ -1,6 +1,6 @@
 /// The certificates with which a principal has connected to a node since the node's start.
 ///
-/// Times are RFC 3339 in UTC. Release 0.3.0 sends `role`, `principal` and `end` alone, and so does `node.status`.
+/// Times are RFC 3339 in UTC.
 package struct ClientCertificate: AdminObject {
     package var role = ""
     /// The principal, as `agency/system`.

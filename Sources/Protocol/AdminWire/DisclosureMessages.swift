@@ -119,7 +119,7 @@ package struct UsageRequest: AdminRequestBody {
     package var year: Int64 = 0
     /// The month, from 1 to 12; nil for the whole year.
     package var month: Int64?
-    /// Whether all principals' reads of a dataset are one sum. Nodes up to release 0.7.0 ignore this and the next two.
+    /// Whether all principals' reads of a dataset are one sum.
     package var isByDataset: Bool = false
     /// The most sums in the answer, and the last one of the answer before.
     package var limit: Int64?, after: UsageSum?

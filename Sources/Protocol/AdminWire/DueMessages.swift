@@ -6,7 +6,7 @@ package struct DueRequest: AdminRequestBody {
     package var agency: String?
     /// Days before its end from which a term is listed; `Limits.termWarningDays` if nil.
     package var within: Int64?
-    /// The most duties of the kind `decision` in the answer. Nodes up to release 0.7.0 ignore this and the next two.
+    /// The most duties of the kind `decision` in the answer.
     package var decisionsMax: Int64?
     /// Whether a list that exceeds a frame comes in pages.
     package var isPaged: Bool = false

@@ -33,8 +33,6 @@ package struct IndexStatistics: AdminObject {
     package var uses: Int64?
     /// The numbers of its successors, if it only stays until those are built.
     package var replacedBy: [Int64]?
-    /// About the bytes of the twin that level 4 will give it; only in `index.list`.
-    package var twinBytes: Int64?
 
     package init() {}
 
@@ -50,7 +48,6 @@ package struct IndexStatistics: AdminObject {
         coder.required("longKeys", &longKeys)
         coder.required("uses", &uses)
         coder.optional("replacedBy", &replacedBy)
-        coder.optional("twinBytes", &twinBytes)
     }
 }
 

@@ -37,7 +37,7 @@ package struct MemberCoder {
 
     fileprivate init(reading source: Document?) { self.source = source }
 
-    /// A member that every release sends. A value of an optional type may be null, but not missing.
+    /// A member that is always sent. A value of an optional type may be null, but not missing.
     mutating func required<Value: AdminValue>(_ name: String, _ value: inout Value) {
         guard let source else { return written.append(.init(name, value.document)) }
         let found = source[name]
@@ -47,12 +47,12 @@ package struct MemberCoder {
         if found == nil { refuse(name, "it is missing") }
     }
 
-    /// A member that is left out when it is nil, or that older releases do not send.
+    /// A member that is left out when it is nil, or that the last release does not send.
     mutating func optional<Value: AdminValue>(_ name: String, _ value: inout Value?) {
         if isPresent(name, value) { required(name, &value) }
     }
 
-    /// A member that is null when it is nil, and that older releases do not send.
+    /// A member that is null when it is nil, and that stored lines may lack.
     mutating func nullable<Value: AdminValue>(_ name: String, _ value: inout Value?) {
         if source == nil || isPresent(name, value) { required(name, &value) }
     }

@@ -39,14 +39,14 @@ package struct AddMemberRequest: AdminRequestBody {
     package var admin = ""
     package var client: String?
     package var incarnation = ""
-    /// The newest level that the node knows. `kho` 0.1.0 does not send it.
-    package var knownLevel: Int64?
+    /// The newest level that the node knows.
+    package var knownLevel: Int64 = 0
     /// The administrator has reviewed the rights of a cluster that was restored to an earlier moment.
     package var areRightsReviewed: Bool = false
 
     package init() {}
     package init(
-        name: String, peer: String, admin: String, client: String? = nil, incarnation: String, knownLevel: Int64? = nil
+        name: String, peer: String, admin: String, client: String? = nil, incarnation: String, knownLevel: Int64
     ) {
         (self.name, self.peer, self.admin) = (name, peer, admin)
         (self.client, self.incarnation, self.knownLevel) = (client, incarnation, knownLevel)
@@ -58,7 +58,7 @@ package struct AddMemberRequest: AdminRequestBody {
         coder.text("admin", &admin)
         coder.optional("client", &client)
         coder.text("incarnation", &incarnation)
-        coder.optional("level", &knownLevel)
+        coder.required("level", &knownLevel)
         coder.flag("rightsReviewed", &areRightsReviewed)
     }
 }

@@ -1,6 +1,6 @@
 /// Who a node is: the answer of `node.identify`, and the first part of `NodeStatus`.
 ///
-/// Times are milliseconds since 1970. Release 0.1.0 sends no optional member but `place`.
+/// Times are milliseconds since 1970.
 package struct NodeDescription: AdminObject {
     package var name = ""
     /// `storage` or `query`.
@@ -15,21 +15,21 @@ package struct NodeDescription: AdminObject {
     /// The client port's address; empty for a storage node.
     package var client = ""
     /// The newest level that its release knows.
-    package var knownLevel: Int64?
+    package var knownLevel: Int64 = 0
     /// How often a process has started on its data directory.
-    package var starts: Int64?
-    package var certificateEnd: Int64?
-    package var certificateStart: Int64?
-    package var authorityEnd: Int64?
+    package var starts: Int64 = 0
+    package var certificateEnd: Int64 = 0
+    package var certificateStart: Int64 = 0
+    package var authorityEnd: Int64 = 0
     /// The number of authorities that it trusts.
-    package var authorities: Int64?
-    package var authorityStart: Int64?
-    /// The authorities that it trusts, in the order of its file. Release 0.3.0 does not send this and the next two.
-    package var trusted: [Authority]?
-    /// The fingerprint of the authority that issued its certificate.
+    package var authorities: Int64 = 0
+    package var authorityStart: Int64 = 0
+    /// The authorities that it trusts, in the order of its file.
+    package var trusted: [Authority] = []
+    /// The fingerprint of the authority that issued its certificate; nil if it trusts that one no longer.
     package var issuedBy: String?
     /// The time on the node's clock.
-    package var time: Int64?
+    package var time: Int64 = 0
     /// Why it does not use its new certificate files.
     package var certificateFault: String?
     /// The cluster's level as this node has applied it; nil before it joins a cluster.
@@ -48,23 +48,20 @@ package struct NodeDescription: AdminObject {
         coder.required("peer", &peer)
         coder.required("admin", &admin)
         coder.required("client", &client)
-        coder.optional("knownLevel", &knownLevel)
-        coder.optional("starts", &starts)
-        coder.optional("certificateEnd", &certificateEnd)
-        coder.optional("certificateStart", &certificateStart)
-        coder.optional("authorityEnd", &authorityEnd)
-        coder.optional("authorities", &authorities)
-        coder.optional("authorityStart", &authorityStart)
-        coder.optional("trusted", &trusted)
+        coder.required("knownLevel", &knownLevel)
+        coder.required("starts", &starts)
+        coder.required("certificateEnd", &certificateEnd)
+        coder.required("certificateStart", &certificateStart)
+        coder.required("authorityEnd", &authorityEnd)
+        coder.required("authorities", &authorities)
+        coder.required("authorityStart", &authorityStart)
+        coder.required("trusted", &trusted)
         coder.optional("issuedBy", &issuedBy)
-        coder.optional("time", &time)
-        coder.nullable("certificateFault", &certificateFault)
+        coder.required("time", &time)
+        coder.required("certificateFault", &certificateFault)
         coder.optional("level", &level)
         coder.group(&place, marker: "clusterID")
     }
-
-    /// `knownLevel`, or 0 for release 0.1.0, which knows no other.
-    package var newestLevel: Int64 { knownLevel ?? 0 }
 
     /// A certificate authority.
     package struct Authority: AdminObject {

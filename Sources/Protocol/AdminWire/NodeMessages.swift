@@ -40,7 +40,7 @@ package struct RestartRequest: AdminRequestBody {
 
     package var isDryRun = false
     /// A number of the caller's choice. A dry run reserves the restart under it, and the restart itself is refused
-    /// unless that reservation still holds. Older nodes ignore it, which is why the reserving request is a dry run.
+    /// unless that reservation still holds.
     package var reservation: Int64?
 
     package init() {}

@@ -1,5 +1,5 @@
 extension NodeStatus {
-    /// A node's disclosure log. Below the level at which it begins: whether it could be written.
+    /// A node's disclosure log.
     package struct Disclosures: AdminObject {
         package var folder = ""
         /// Why lines cannot be written, and what to do.

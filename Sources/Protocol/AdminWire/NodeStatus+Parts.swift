@@ -24,10 +24,10 @@ extension NodeStatus {
     package struct Requests: AdminObject {
         package var reads: Int64 = 0
         package var writes: Int64 = 0
-        /// Those that have failed. Releases up to 0.7.0 send neither this nor `latencies`.
-        package var errors: Int64?
+        /// Those that have failed.
+        package var errors: Int64 = 0
         /// How many took no longer than each bound of the metrics' histograms, and last how many there were.
-        package var latencies: [Int64]?
+        package var latencies: [Int64] = []
 
         package init() {}
         package init(reads: Int64, writes: Int64) {
@@ -37,8 +37,8 @@ extension NodeStatus {
         package mutating func codeMembers(_ coder: inout MemberCoder) {
             coder.required("reads", &reads)
             coder.required("writes", &writes)
-            coder.optional("errors", &errors)
-            coder.optional("latencies", &latencies)
+            coder.required("errors", &errors)
+            coder.required("latencies", &latencies)
         }
     }
 
@@ -146,14 +146,14 @@ extension NodeStatus {
         /// `probe`, `replicate` or `snapshot`.
         package var state = ""
         package var isActive = false
-        /// Whether it has not answered for 10 s. Release 0.1.0 does not say.
-        package var isDeaf: Bool?
-        /// Of a standby: the age of the oldest committed entry that it lacks. Releases before 0.5.0 do not say.
+        /// Whether it has not answered for 10 s.
+        package var isDeaf: Bool = false
+        /// Of a standby: the age of the oldest committed entry that it lacks.
         package var lagMilliseconds: Int64?
 
         package init() {}
         package init(
-            node: Int64, matchIndex: Int64, state: String, isActive: Bool, isDeaf: Bool?, lagMilliseconds: Int64? = nil
+            node: Int64, matchIndex: Int64, state: String, isActive: Bool, isDeaf: Bool, lagMilliseconds: Int64? = nil
         ) {
             (self.node, self.matchIndex, self.state) = (node, matchIndex, state)
             (self.isActive, self.isDeaf, self.lagMilliseconds) = (isActive, isDeaf, lagMilliseconds)
@@ -164,7 +164,7 @@ extension NodeStatus {
             coder.required("matchIndex", &matchIndex)
             coder.required("state", &state)
             coder.required("active", &isActive)
-            coder.optional("deaf", &isDeaf)
+            coder.required("deaf", &isDeaf)
             coder.optional("lagMilliseconds", &lagMilliseconds)
         }
     }

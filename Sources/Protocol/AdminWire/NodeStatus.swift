@@ -45,13 +45,12 @@ extension NodeStatus {
         }
     }
 
-    /// The node's part in the consensus, its log, its state and its clients. Release 0.1.0 does not send `lastTerm`,
-    /// `space`, `requests`, `refusedTokens`, `endingCertificates` and `endingKeys`.
+    /// The node's part in the consensus, its log, its state and its clients.
     package struct Replica: AdminObject {
         package var raftRole = ""
         package var term: Int64 = 0
         /// The term of the last entry of its log.
-        package var lastTerm: Int64?
+        package var lastTerm: Int64 = 0
         /// The leader's number; 0 if it knows none.
         package var leader: Int64 = 0
         package var lastIndex: Int64 = 0
@@ -63,9 +62,8 @@ extension NodeStatus {
         package var logTime: Int64 = 0
         package var logBytes: Int64 = 0
         package var dataBytes: Int64 = 0
-        package var space: Space?
-        /// Releases up to 0.4.0 do not send it.
-        package var encryption: EncryptionStatus?
+        package var space: Space = Space()
+        package var encryption: EncryptionStatus = EncryptionStatus()
         /// Why a write waits for space, and the remedy; nil if none does.
         package var spaceShortage: String?
         /// The cause of the alarm `IMPAIRED`, or else of `SLOW_DISK`; nil if none is known.
@@ -79,7 +77,7 @@ extension NodeStatus {
         package var isDraining = false
         /// A restart of the node is reserved or ordered.
         package var isAboutToRestart = false
-        /// Whether a drained node has closed its client port: the last query node does not. Release 0.3.0 does not say.
+        /// Whether a drained node has closed its client port: the last query node does not.
         package var sendsClientsAway = false
         /// `read-index` or `lease`.
         package var readMode = ""
@@ -96,21 +94,15 @@ extension NodeStatus {
         package var offVolumes: [String]?
         /// The counts of the catalogue that are near their limits; nil if there is none.
         package var nearLimits: [CatalogueCount]?
-        package var refusedTokens: [RefusedTokens]?
-        /// Clients' certificates that expire within 30 days, or did so in the last 30.
-        package var endingCertificates: [ClientCertificate]?
-        package var endingKeys: [EndingKey]?
+        package var refusedTokens: [RefusedTokens] = []
+        package var endingKeys: [EndingKey] = []
         package var snapshotsInstalled: Int64 = 0
-        /// The status of backups. Releases up to 0.3.0 do not send it.
-        package var backups: BackupStatus?
+        package var backups: BackupStatus = BackupStatus()
         /// Nil unless the node archives.
         package var archive: ArchiveStatus?
-        /// The status of the disclosure log. Releases up to 0.3.0 do not send it.
-        package var disclosures: Disclosures?
-        /// The summary of all indexes; nil from a release that knows no indexes.
-        package var indexes: IndexSummary?
-        /// Releases up to 0.4.0 do not send it.
-        package var rewrite: RewriteStatus?
+        package var disclosures: Disclosures = Disclosures()
+        package var indexes: IndexSummary = IndexSummary()
+        package var rewrite: RewriteStatus = RewriteStatus()
         package var damage: String?
         /// The number of client connections.
         package var connections: Int64 = 0
@@ -120,9 +112,9 @@ extension NodeStatus {
         /// The other members; empty unless this node leads.
         package var followers: [Follower] = []
         /// The numbers of the members that it refuses for good, because their data directories were copied or put back.
-        /// Nil if there is none, and from older releases.
+        /// Nil if there is none.
         package var copiedMembers: [Int64]?
-        /// Nil if there is nothing to say of fences, and from releases up to 0.5.0.
+        /// Nil if there is nothing to say of fences.
         package var fences: FenceStatus?
         /// Nil unless the cluster is closed.
         package var closed: ClosedStatus?
@@ -132,7 +124,7 @@ extension NodeStatus {
         package mutating func codeMembers(_ coder: inout MemberCoder) {
             coder.required("raftRole", &raftRole)
             coder.required("term", &term)
-            coder.optional("lastTerm", &lastTerm)
+            coder.required("lastTerm", &lastTerm)
             coder.required("leader", &leader)
             coder.required("lastIndex", &lastIndex)
             coder.required("commitIndex", &commitIndex)
@@ -142,11 +134,11 @@ extension NodeStatus {
             coder.required("logTime", &logTime)
             coder.required("logBytes", &logBytes)
             coder.required("dataBytes", &dataBytes)
-            coder.optional("space", &space)
+            coder.required("space", &space)
             coder.optional("spaceShortage", &spaceShortage)
             coder.optional("slowness", &slowness)
             coder.optional("hungSyncMilliseconds", &hungSyncMilliseconds)
-            coder.nullable("requests", &requests)
+            coder.required("requests", &requests)
             coder.required("syncMicroseconds99", &syncMicroseconds99)
             coder.required("stalenessMilliseconds", &stalenessMilliseconds)
             coder.required("draining", &isDraining)
@@ -161,9 +153,8 @@ extension NodeStatus {
             coder.optional("rootFiles", &rootFiles)
             coder.optional("offVolumes", &offVolumes)
             coder.optional("nearLimits", &nearLimits)
-            coder.optional("refusedTokens", &refusedTokens)
-            coder.optional("endingCertificates", &endingCertificates)
-            coder.optional("endingKeys", &endingKeys)
+            coder.required("refusedTokens", &refusedTokens)
+            coder.required("endingKeys", &endingKeys)
             coder.required("snapshotsInstalled", &snapshotsInstalled)
             coder.required("damage", &damage)
             coder.required("connections", &connections)
@@ -171,13 +162,13 @@ extension NodeStatus {
             coder.required("alarms", &alarms)
             coder.required("members", &members)
             coder.required("followers", &followers)
-            coder.optional("backups", &backups)
+            coder.required("backups", &backups)
             coder.optional("copiedMembers", &copiedMembers)
-            coder.optional("disclosures", &disclosures)
-            coder.optional("indexes", &indexes)
-            coder.optional("encryption", &encryption)
+            coder.required("disclosures", &disclosures)
+            coder.required("indexes", &indexes)
+            coder.required("encryption", &encryption)
             coder.optional("archive", &archive)
-            coder.optional("rewrite", &rewrite)
+            coder.required("rewrite", &rewrite)
             coder.optional("fences", &fences)
             coder.optional("closed", &closed)
         }

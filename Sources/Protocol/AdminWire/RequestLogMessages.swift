@@ -27,7 +27,7 @@ package struct RequestLogPage: AdminObject {
     package var requests: [RequestLine] = []
     /// The time up to which lines may have been dropped for space, if that is within the period.
     package var droppedUntil: String?
-    /// The times within the period at which the node served nobody. Nodes up to release 0.7.0 note none.
+    /// The times within the period at which the node served nobody.
     package var outages: [RequestLine]?
     /// Where the next page begins; nil on the last page.
     package var next: AuditPosition?

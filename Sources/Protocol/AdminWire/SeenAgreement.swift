@@ -3,7 +3,7 @@ import Core
 /// An agreement as the steward method `agreements` shows it, or as an administrator's catalogue has it.
 ///
 /// It is a view of the node's document, which `kho -o json` prints unchanged. Reading never fails: what a node
-/// withholds, or an older release does not send, is nil or empty. Times are milliseconds since 1970.
+/// withholds is nil or empty. Times are milliseconds since 1970.
 package struct SeenAgreement: Equatable, Sendable {
     package enum State: String, Sendable { case proposed, approved, suspended, revoked, ended }
     /// Where the period of validity lies, by the log's time.

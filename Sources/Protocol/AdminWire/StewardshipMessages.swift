@@ -22,7 +22,7 @@ package struct StewardshipRequest: AdminRequestBody {
 package struct CatalogueQuery: AdminObject {
     /// Only datasets that have all these words, whatever their capitals and tone marks.
     package var words: String?
-    /// Only the dataset of this code, and only those of this agency. Nodes up to release 0.7.0 ignore both, and `rows`.
+    /// Only the dataset of this code, and only those of this agency.
     package var code: String?, owner: String?
     /// Asks for some rows of the list, without fields, and with `total` and `owners`.
     package var rows: RowRange?
@@ -51,7 +51,7 @@ package struct AgreementQuery: AdminObject {
     package var dataset: String?
     /// `next` of the previous page.
     package var after: String?
-    /// Only those of this agency and its systems, or with `group:CODE` of a group's. Nodes up to release 0.7.0 ignore this member and the following ones.
+    /// Only those of this agency and its systems, or with `group:CODE` of a group's.
     package var consumer: String?
     /// Leaves out those whose term has ended before this time, in milliseconds.
     package var endsAfter: Int64?
@@ -115,7 +115,7 @@ package struct RowRange: AdminObject {
 package struct AgencyQuery: AdminObject {
     /// `next` of the previous page.
     package var after: String?
-    /// The code of the only dataset that comes with its fields and `seen`; nil for all. Older nodes ignore it.
+    /// The code of the only dataset that comes with its fields and `seen`; nil for all.
     package var opened: String?
 
     package init() {}

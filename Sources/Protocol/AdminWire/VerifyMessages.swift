@@ -22,7 +22,7 @@ package struct NodeDigests: AdminObject {
 package struct Digests: AdminObject {
     package var appliedIndex: Int64 = 0
     package var datasets: [Dataset] = []
-    /// The digest that replicas compare, which covers the catalogue too. Releases up to 0.4.0 do not send it.
+    /// The digest that replicas compare, which covers the catalogue too; nil if damage has prevented it.
     package var state: String?
 
     package init() {}
@@ -142,13 +142,13 @@ extension RescanStatus {
         package var foundDigest = ""
         /// Records that do not match their checksums.
         package var damaged: Int64 = 0
-        /// The digest of the keys and values alone. Releases up to 0.3.0 do not send it.
-        package var content: String?
+        /// The digest of the keys and values alone.
+        package var content: String = ""
 
         package init() {}
         package init(
             code: String, isSound: Bool, records: Int64, found: Int64, digest: String, foundDigest: String,
-            damaged: Int64, content: String?
+            damaged: Int64, content: String
         ) {
             (self.code, self.isSound, self.records, self.found) = (code, isSound, records, found)
             (self.digest, self.foundDigest, self.damaged, self.content) = (digest, foundDigest, damaged, content)
@@ -162,7 +162,7 @@ extension RescanStatus {
             coder.required("digest", &digest)
             coder.required("foundDigest", &foundDigest)
             coder.required("damaged", &damaged)
-            coder.optional("content", &content)
+            coder.required("content", &content)
         }
     }
 }

@@ -44,6 +44,24 @@ extension ClientTests {
             await node.stop()
         }
 
+        @Test(arguments: [("0.7.0", false), ("0.8.0", true), ("0.10.0", true)])
+        func aNodeBeforeTheLastReleaseIsAskedOnlyForItsPosition(version: String, isAsked: Bool) async throws {
+            let node = try await ScriptedNode.start(
+                .init(port: .administration, name: "n1", nodeVersion: version) { seen, connection in
+                    connection.send(AdminReply(body: NodePosition().document), seen.stream)
+                })
+            let client = try client(node)
+            let error = await failure { () async throws(KhoError) in
+                try await client.call(.catalogueShow, ShowRequest(kind: "agency", code: "a"))
+            }
+            let detail = "n1 runs khod 0.7.0, which is older than 0.8.0"
+            #expect(error == (isAsked ? nil : .node(WireError(.unsupported, path: "release", detail: detail))))
+            #expect(node.seen.count == (isAsked ? 1 : 0))
+            #expect(try await client.call(.nodePosition) == NodePosition())
+            client.close()
+            await node.stop()
+        }
+
         @Test func anAnswerWithoutAMemberIsAProtocolError() async throws {
             let node = try await ScriptedNode.start(
                 .init(port: .administration) { seen, connection in connection.send(AdminReply(body: ["name": "n1", "backup": 7]), seen.stream) })

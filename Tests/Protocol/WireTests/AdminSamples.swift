@@ -3,7 +3,7 @@ import Core
 
 @testable import Wire
 
-/// Requests as `kho` 0.3.0 sends them and answers as its nodes do, with every member in its place.
+/// Requests as `kho` 0.8.0 sends them and answers as its nodes do, with every member in its place.
 struct AdminSamples {
     let method: AdminMethod
     let requests: [Document], answers: [Document]
@@ -56,7 +56,7 @@ struct AdminSamples {
             let begun: Document = ["name": "n1", "backup": 77, "appliedIndex": 9, "entries": 30]
             let origin: Document = ["cluster": "thu", "clusterID": "7c", "time": 5, "member": true, "current": false]
             let behind: Document = begun.with(origin).with(["mayLackWrites": true])
-            return .init(.nodeBackup, [.null, ["confirms": true]], begun, begun.with(origin), behind)
+            return .init(.nodeBackup, [["confirms": true]], begun.with(origin), behind)
         case .nodeBackupEnd: return .init(.nodeBackupEnd, [["backup": 77, "stored": true]], ["counted": true])
         case .nodePosition:
             return .init(
@@ -83,7 +83,7 @@ struct AdminSamples {
         case .clusterRescan:
             let dataset: Document = [
                 "dataset": "d", "sound": false, "records": 3, "found": 2, "digest": "aa", "foundDigest": "bb",
-                "damaged": 1,
+                "damaged": 1, "content": "cc",
             ]
             return .init(
                 .clusterRescan, [.null, ["begin": true]], ["number": 0, "state": "idle"],
@@ -106,7 +106,7 @@ struct AdminSamples {
                 "rightsReviewed": true,
             ]
             let answer: Document = ["clusterID": "7c", "node": 4, "name": "q1", "members": [member], "index": .null]
-            return .init(.memberAdd, [request, request.without("level").without("rightsReviewed")], answer)
+            return .init(.memberAdd, [request, request.without("rightsReviewed")], answer)
         case .memberPromote: return .init(.memberPromote, [["name": "n4"]], ["members": [member], "index": .null])
         case .memberRemove: return .init(.memberRemove, [["name": "n4"]], ["members": [member], "index": 9])
         case .memberReplace:
@@ -205,7 +205,7 @@ struct AdminSamples {
         "notInForce": ["agreement w is suspended"], "warnings": [],
     ]
     static let identity: Document = [
-        "name": "q1", "role": "query", "version": "0.3.0", "cluster": "thu", "incarnation": "ff", "peer": "q:1",
+        "name": "q1", "role": "query", "version": "0.8.0", "cluster": "thu", "incarnation": "ff", "peer": "q:1",
         "admin": "q:2",
         "client": "q:0", "knownLevel": 2, "starts": 3, "certificateEnd": 40, "certificateStart": 20, "authorityEnd": 50,
         "authorities": 1, "authorityStart": 10, "trusted": [["fingerprint": "ab", "start": 10, "end": 50]],
@@ -221,21 +221,21 @@ struct AdminSamples {
         "appliedIndex": 97,
         "policyIndex": 60, "checkpointIndex": 50, "logTime": 1_000, "logBytes": 11, "dataBytes": 12,
         "space": ["stateBytes": 13, "stateLimitBytes": 14, "diskFreeBytes": .null, "diskBytes": .null],
-        "requests": ["reads": 15, "writes": 16], "syncMicroseconds99": 300, "stalenessMilliseconds": 17,
+        "requests": ["reads": 15, "writes": 16, "errors": 1, "latencies": [31]],
+        "syncMicroseconds99": 300, "stalenessMilliseconds": 17,
         "draining": false,
         "readMode": "lease", "readLease": true, "reads": ["leased": 18, "behindBarrier": 19], "largeWritesHeld": 20,
         "refusedTokens": [["issuer": .null, "rule": 5, "name": "signature", "count": 9, "alarm": true]],
-        "endingCertificates": [certificate], "endingKeys": [["issuer": "i", "days": 21]], "snapshotsInstalled": 22,
+        "endingKeys": [["issuer": "i", "days": 21]], "snapshotsInstalled": 22,
         "damage": .null, "connections": 23, "peers": peers, "alarms": ["TOKENS"], "members": [member],
-        "followers": [follower],
+        "followers": [follower], "backups": ["key": true, "ageSeconds": .null],
+        "disclosures": [
+            "folder": "/log", "trouble": .null, "broken": false, "diskFreeBytes": 1, "diskBytes": 2,
+            "unmarkedSeconds": .null,
+        ],
+        "indexes": ["total": 0, "building": 0, "troubled": []], "encryption": ["places": []],
+        "rewrite": ["days": 7, "rewritesEnded": 0, "removals": []],
     ])
-
-    /// As a node of release 0.1.0 answers.
-    static let firstStatus = status.without(
-        "knownLevel", "starts", "certificateEnd", "certificateStart", "authorityEnd", "authorities", "authorityStart",
-        "certificateFault", "level", "lastTerm", "space", "requests", "refusedTokens", "endingCertificates",
-        "endingKeys", "trusted", "issuedBy", "time"
-    ).setting(["followers"], to: [follower.without("deaf")])
 }
 
 extension Document {

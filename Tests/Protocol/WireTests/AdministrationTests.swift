@@ -35,7 +35,7 @@ import Testing
         #expect(listed == StewardMethod.allCases.map { ["`\($0.rawValue)`", $0.changes ? "yes" : ""] })
     }
 
-    /// Names, order, and null against absent are those of release 0.3.0.
+    /// Names, order, and null against absent are those of release 0.8.0.
     @Test(arguments: AdminMethod.allCases)
     func requestsAndAnswersKeepTheirBytes(_ method: AdminMethod) throws {
         let samples = AdminSamples.of(method)
@@ -53,21 +53,6 @@ import Testing
         }
     }
 
-    @Test func answersOfTheFirstReleaseDecode() throws {
-        let status = try NodeStatus(document: AdminSamples.firstStatus)
-        #expect(status.identity.knownLevel == nil && status.identity.newestLevel == 0)
-        #expect(status.identity.place == .init(clusterID: "7c", number: 4))
-        let replica = try #require(status.replica)
-        #expect(replica.appliedIndex == 97 && replica.lastTerm == nil && replica.space == nil)
-        #expect(replica.followers == [.init(node: 2, matchIndex: 98, state: "replicate", isActive: true, isDeaf: nil)])
-
-        let applied = try ApplyAnswer(
-            document: ["kind": "agreement", "code": "w", "effect": "created", "index": 9, "warnings": ["careful"]])
-        #expect(applied.index == 9 && applied.lines == nil && applied.object.warnings == ["careful"])
-        let explanation = try AccessExplanation(document: AdminSamples.explanation.without("notInForce"))
-        #expect(explanation.notInForce == nil && explanation.action == nil && explanation.fields.count == 1)
-    }
-
     @Test func aStatusHasThreeForms() throws {
         let running = try NodeStatus(document: AdminSamples.status)
         #expect(running.isSound && running.knowsLeader && !running.isLeader && running.alarms == ["TOKENS"])
@@ -77,11 +62,12 @@ import Testing
         #expect(!waiting.isSound && waiting.damage == nil && waiting.identity.place == nil)
     }
 
-    /// Every release sends what the first one did. Only a node without a cluster names none.
+    /// Only a node without a cluster names no cluster and no level.
     @Test func aMissingMemberIsAFaultAndNotZero() throws {
-        for member in try #require(AdminSamples.firstStatus.members) where member.name != "clusterID" {
+        let optional = ["clusterID", "level", "issuedBy"]
+        for member in try #require(AdminSamples.status.members) where !optional.contains(member.name) {
             #expect(throws: MalformedDocument.self, "\(member.name)") {
-                try NodeStatus(document: AdminSamples.firstStatus.without(member.name))
+                try NodeStatus(document: AdminSamples.status.without(member.name))
             }
         }
     }

@@ -14,13 +14,16 @@ package struct AdminRequester: Sendable {
     }
 
     /// Sends a request. If the answer is lost, sends a repeatable request again, and otherwise throws `outcomeUnknown`.
-    package func send(_ request: AdminRequest, isRepeatable: Bool, deadline: Duration?) async throws(KhoError)
-        -> AdminReply
-    {
+    ///
+    /// - Parameter refusal: why the node of this greeting must not get the request; nil if it may.
+    package func send(
+        _ request: AdminRequest, isRepeatable: Bool, deadline: Duration?, refusal: (Welcome) -> KhoError?
+    ) async throws(KhoError) -> AdminReply {
         guard request.method.utf8.count <= Limits.nameBytes else {
             throw .invalid("a method's name has at most \(Limits.nameBytes) bytes")
         }
         var attempt = Attempt(deadline: .after(deadline ?? settings.deadline), isRepeatable ? .always : .never)
+        if let error = refusal(try await requester.connection(&attempt).welcome) { throw error }
         let body = request.encodedBody
         let answer = try await requester.call(.adminRequest, &attempt) { _ in body }
         return try answer.decoded(as: AdminReply.self, .adminReply)
