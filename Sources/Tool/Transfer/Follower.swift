@@ -216,9 +216,6 @@ package struct Follower {
         case ErrorCode.denied.rawValue:
             failure.message = "to follow dataset \(dataset.code) you need the actions watch and scan"
             failure.remedy = "ask its owner \(dataset.owner) for an agreement with both"
-        case ErrorCode.unsupported.rawValue:
-            let older = CommandError.olderNodes("do this")
-            (failure.message, failure.remedy) = (older.message, older.remedy)
         case ErrorCode.invalidToken.rawValue:
             failure.message = "the position in \(file.path) is damaged, or of an earlier cluster or principal"
             (failure.details, failure.remedy) = ([], options.anew)

@@ -43,10 +43,11 @@ package final class ImportDiff {
         let counts: [(name: String, records: Int)] = [
             ("new", plan.count(.new)), ("changed", plan.count(.changed)), ("unchanged", plan.unchanged),
             ("removed", plan.count(.removed)), ("rejected", summary.progress.rejected), ("conflicts", conflicts),
-            ("outdated", plan.count(.outdated)),
+            // For scripts of release 0.8.0.
+            ("outdated", 0),
         ]
         let fields = plan.columns(of: dataset.schema)
-        let examples = plan.examples(.new, .changed, .removed, .conflict, .gone, .outdated)
+        let examples = plan.examples(.new, .changed, .removed, .conflict, .gone)
         if RecordChange.Kind.allCases.reduce(0, { $0 + plan.count($1) }) > examples.count {
             StandardStreams.note("these are the first changes; -o csv lists all")
         }

@@ -44,26 +44,20 @@ extension OpenedFile {
         }
     }
 
-    /// Warns of a workbook that was downloaded from another dataset, with other rights, or by 0.7.0.
+    /// Warns of a workbook that was downloaded from another dataset, or whose versions cannot be compared.
     package func warnOfSource(for dataset: DatasetDescription) {
         if let source, source != dataset.code {
             StandardStreams.warn("the workbook was exported from dataset \(source), not from \(dataset.code)")
         } else if let column = records.versionColumn, dataset.versionKey(of: column) == nil {
             StandardStreams.warn(
-                "the workbook was downloaded with other rights, so each row that differs is a conflict")
-        } else if let column = records.versionColumn, column.fields == nil {
-            StandardStreams.warn(
-                "this workbook is of an older release, so a conflict may include cells that you have not edited")
+                "the workbook was downloaded with other rights or from an older release, so each row that differs is a conflict"
+            )
         }
     }
 
     /// Tells what the versions of the file have meant for its import. Returns whether there are conflicts.
     package func tellOfVersions(_ summary: ImportSummary, in dataset: DatasetDescription, isDryRun: Bool) -> Bool {
         let plan = summary.plan
-        if plan.count(.outdated) > 0 {
-            let count = HumanText.grouped(plan.count(.outdated))
-            StandardStreams.note("unedited rows that are left out, since their records have changed or gone: \(count)")
-        }
         if records.versionColumn != nil, plan.count(.new) > 0 {
             let count = HumanText.grouped(plan.count(.new))
             StandardStreams.note("rows without a version are new records, also if these were deleted before: \(count)")

@@ -16,10 +16,10 @@ struct LiveDataset {
     let index: LogIndex
     /// The fields of today's schema.
     let fields: [FieldID]
-    /// The index of the dataset's last erasure, or 0; nil if the cluster cannot erase.
-    let lastErasure: LogIndex?
+    /// The index of the dataset's last erasure, or 0.
+    let lastErasure: LogIndex
 
-    init(_ description: DatasetDescription, cluster: ClusterID, at index: LogIndex, lastErasure: LogIndex?) {
+    init(_ description: DatasetDescription, cluster: ClusterID, at index: LogIndex, lastErasure: LogIndex) {
         self.lastErasure = lastErasure
         (self.description, self.cluster, self.index) = (description, cluster, index)
         fields = description.schema.fields.map(\.id)
@@ -30,13 +30,9 @@ struct LiveDataset {
         let id: DatasetID = try await client.dataset(named: code).id
         // Before the description, so that it is not after `index`.
         var terms: ErasureTerms?
-        var isDenied = false
         do throws(CommandError) { terms = try await client.erasureTerms(of: code, withMembers: false) } catch {
             // A caller that is not the owner is refused below.
-            guard [ErrorCode.unsupported.rawValue, ErrorCode.denied.rawValue].contains(error.number) else {
-                throw error
-            }
-            isDenied = error.number == ErrorCode.denied.rawValue
+            guard error.number == ErrorCode.denied.rawValue else { throw error }
         }
         let answer: Description, identity: (cluster: ClusterID, principal: String)
         do throws(KhoError) {
@@ -45,14 +41,14 @@ struct LiveDataset {
         } catch { throw CommandError(error) }
         guard let dataset = answer.datasets.first else { throw CommandError(WireError(.denied)) }
         // Any other writer may be shown only some fields or records, and would restore the rest wrongly.
-        guard !isDenied, identity.principal.hasPrefix("consumer/\(dataset.owner)/") else {
+        guard let terms, identity.principal.hasPrefix("consumer/\(dataset.owner)/") else {
             throw CommandError(
                 ErrorCode.denied.rawValue, "only a system of agency \(dataset.owner) can undo writes to \(code)",
                 remedy: "--context with the owner's; kho context list", status: .noPermission)
         }
         self.init(
             dataset, cluster: identity.cluster, at: answer.info.appliedIndex,
-            lastErasure: terms.map { LogIndex(UInt64(clamping: $0.lastErasure)) })
+            lastErasure: LogIndex(UInt64(clamping: terms.lastErasure)))
     }
 
     /// Whether the replayed state has this catalogue and these records.

@@ -25,8 +25,8 @@ package struct UndoPlan {
     let end: ArchivePoint
     /// Whether the replay has reached the cluster's state.
     let isCurrent: Bool
-    /// The plan holds while the dataset has no erasure after this index; nil if the cluster cannot erase.
-    let erasuresKnownThrough: LogIndex?
+    /// The plan holds while the dataset has no erasure after this index.
+    let erasuresKnownThrough: LogIndex
     /// Whether the period began below level 4, where a deletion at a person's request looks like any other.
     let hasUnmarkedDeletions: Bool
     /// Whether the period may have left out rows that an earlier run of the same file had written.
@@ -52,7 +52,7 @@ package struct UndoPlan {
     init(_ history: RecordHistory, of live: LiveDataset, isCurrent: Bool) throws {
         (dataset, spool, runs) = (live.description, history.spool, history.runs)
         (end, self.isCurrent) = (history.writes.replay.position, isCurrent)
-        erasuresKnownThrough = live.lastErasure == nil ? nil : history.writes.replay.position.index
+        erasuresKnownThrough = history.writes.replay.position.index
         hasUnmarkedDeletions = !history.level.knowsErasures
         mayRepeatEarlierRun = !history.level.notesOmittedRows || history.runs.all.contains(where: \.omitsRows)
         let present: ReplayedRecords = .init(of: dataset.id, in: history.writes)
@@ -102,7 +102,7 @@ package struct UndoPlan {
 
 extension UndoPlan.Step {
     /// The write. A record that is absent stays so by an erasure, so its condition alone would not notice one.
-    func operation(in dataset: DatasetID, _ values: [(FieldID, Value)], noErasureAfter index: LogIndex?)
+    func operation(in dataset: DatasetID, _ values: [(FieldID, Value)], noErasureAfter index: LogIndex)
         -> WriteOperation
     {
         var operation: WriteOperation = .init(

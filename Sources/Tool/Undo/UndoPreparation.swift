@@ -124,7 +124,7 @@ package struct UndoPreparation {
             // Time entries wait a minute for their piece. Among the missing entries, only a code's write could matter.
             let hasCodes: Bool = reach.index >= dataset.index || dataset.description.schema.codeLists.isEmpty
             // The erasure of an absent record changes no digest.
-            let missed: LogIndex? = dataset.lastErasure.flatMap { $0 > reach.index ? $0 : nil }
+            let missed: LogIndex? = dataset.lastErasure > reach.index ? dataset.lastErasure : nil
             if isEqual, missed == nil, hasCodes || waited >= min(Limits.openPieceTime, request.patience) { return true }
 
             let isGap: Bool = reach.index < replay.cluster.settledEnd.index

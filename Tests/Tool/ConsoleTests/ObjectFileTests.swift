@@ -6,7 +6,7 @@ import Testing
 @testable import Console
 
 @Suite struct ObjectFileTests {
-    func parse(_ text: String) throws -> [WrittenObject] { try ObjectFile.parse(Array(text.utf8), file: "f") }
+    func parse(_ text: String, file: String = "f") throws -> [WrittenObject] { try ObjectFile.parse(Array(text.utf8), file: file) }
 
     let yaml = """
         # Two agencies and a code list.
@@ -51,7 +51,7 @@ import Testing
     }
 
     @Test func jsonIsTakenToo() throws {
-        let objects = try parse("[{\"kind\":\"agency\",\"code\":\"a\"},\n{\"kind\":\"dataset\",\"code\":\"b\"}]\n{\"kind\":\"agreement\",\"code\":\"c\"}")
+        let objects = try parse("[{\"kind\":\"agency\",\"code\":\"a\"},\n{\"kind\":\"dataset\",\"code\":\"b\"}]\n{\"kind\":\"agreement\",\"code\":\"c\"}", file: "f.json")
         #expect(objects.map(\.kind) == [.agency, .dataset, .agreement])
         #expect(objects.map(\.line) == [1, 2, 3])
         #expect(objects[1].document == ["code": "b"])
@@ -62,7 +62,7 @@ import Testing
         for text in ["{kind: agency, code: a}\n---\n{kind: agency, code: b}", "[{kind: agency, code: a}, {kind: agency, code: b}]"] {
             #expect(try parse(text).map(\.document) == [["code": "a"], ["code": "b"]])
         }
-        #expect(try parse(" {\n \"kind\": \"agency\", \"code\": \"a\"} {\"kind\": \"agency\"}").count == 2)
+        #expect(try parse("[\n\t{\"kind\":\"agency\",\n\t\"code\":\"\\u1edf\\/\"}\n]").map(\.document) == [["code": "ở/"]])
     }
 
     /// `null` takes away what a file without the member leaves as it is, and a field's old name may stay in the file for ever.
@@ -92,7 +92,7 @@ import Testing
         ("type: dataset\n", "f:1: the object has no member \"kind\"; write \"kind\" in place of \"type\""),
         ("fields:\n\t- name: a\n", "f:2: the line is indented with a tab; YAML needs spaces"),
         ("about:\n  a: b\n\tc: d\n", "f:3: the line is indented with a tab; YAML needs spaces"),
-        ("a\n", "f:1: expected an object with members"), ("", "f: the file contains no objects"), ("{\"kind\":\"agency\"", "f:1:1: the object is not closed"),
+        ("a\n", "f:1: expected an object with members"), ("", "f: the file contains no objects"),
     ])
     func mistakesHaveTheirPlace(text: String, message: String) {
         do {

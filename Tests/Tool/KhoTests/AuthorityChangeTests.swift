@@ -141,11 +141,11 @@ import Testing
                 == (["a/elsewhere has no", "a/late still connects"], 2))
     }
 
-    @Test func onlyAClockSaysThatACertificateIsNotValidYet() throws {
-        let start = Self.now + Self.day, end = start + Self.day
-        #expect(try !look([([old], old)], caller: [old]).mayBeValid(from: start, until: end))
-        let older = ClusterStatusTests.look([.success(ClusterStatusTests.status("follower", applied: 9))])
-        #expect(older.mayBeValid(from: start, until: end) && !older.mayBeValid(from: -2, until: -1))
+    @Test func theClocksOfTheNodesSayWhetherACertificateIsValid() throws {
+        let look = try look([([old], old)], caller: [old])
+        #expect(look.isValid(from: Self.now, until: Self.now + 1))
+        #expect(!look.isValid(from: Self.now + 1, until: Self.now + 2))
+        #expect(!look.isValid(from: 0, until: Self.now))
     }
 
     @Test func aRevocationIsShownWithTheTimeOfIssue() {

@@ -1,4 +1,3 @@
-import AdminClient
 import AdminWire
 import Console
 import KhoClient
@@ -12,36 +11,22 @@ import Testing
 @Suite struct ChangeRunTests {
     /// A node that calls objects `updated` whose code is in a set, and all others unchanged.
     final class FakeNode: Sendable {
-        /// As `apply 3`, `dry run 3`, `catalogue.apply`.
+        /// As `apply 3`, `dry run 3`.
         let requests = Mutex<[String]>([])
         private let differing: Set<String>
         private let refused: String?
-        private let isOfFirstRelease: Bool
 
-        init(differing: Set<String>, refused: String? = nil, isOfFirstRelease: Bool = false) {
+        init(differing: Set<String>, refused: String? = nil) {
             self.differing = differing
             self.refused = refused
-            self.isOfFirstRelease = isOfFirstRelease
         }
 
         var run: ChangeRun {
-            ChangeRun(
-                change: { request, changes throws(CommandError) in decoded(try self.answer(request, changes)) },
-                applyOne: { change throws(CommandError) in try self.answer(change) })
-        }
-
-        private func answer(_ change: ObjectChange) throws(CommandError) -> AdminClient.Reply<ApplyAnswer> {
-            requests.withLock { $0.append("catalogue.apply") }
-            if change.code == refused { throw [change].told(WireError(.refused, path: "code", detail: "no")) }
-            let body: Document = ["kind": "agency", "code": .string(change.code), "effect": "created", "index": 7]
-            do throws(KhoError) { return try .init(AdminReply(body: body), to: .catalogueApply) } catch {
-                throw CommandError(error)
-            }
+            ChangeRun(change: { request, changes throws(CommandError) in decoded(try self.answer(request, changes)) })
         }
 
         private func answer(_ request: ChangeRequest, _ changes: [ObjectChange]) throws(CommandError) -> Document {
             let (body, isDryRun) = (request.document, request.isDryRun)
-            guard !isOfFirstRelease else { throw CommandError(WireError(.unsupported)) }
             requests.withLock { $0.append("\(isDryRun ? "dry run" : "apply") \(changes.count)") }
             if let place = changes.firstIndex(where: { $0.code == refused }) {
                 throw changes.told(WireError(.refused, path: "changes[\(place)].name", detail: "no"))
@@ -61,7 +46,7 @@ import Testing
                     changed.map {
                         ["kind": "agency", "code": .string($0.code), "change": "~ name", "effect": "", "detail": ""]
                     }),
-                "index": changed.isEmpty || isDryRun ? .null : 7, "level": 1,
+                "index": changed.isEmpty || isDryRun ? .null : 7, "level": 8,
             ]
         }
     }
@@ -79,7 +64,7 @@ import Testing
     @Test func ofTooManyOnlyWhatDiffersIsSent() async throws {
         let node = FakeNode(differing: ["a3", "a2001"])
         let outcome = await node.run.apply(ObjectChangeTests.agencies(2_500))
-        #expect(node.requests.withLock { $0 } == ["dry run 1000", "dry run 1000", "dry run 502", "apply 2"])
+        #expect(node.requests.withLock { $0 } == ["dry run 1000", "dry run 1000", "dry run 500", "apply 2"])
         #expect(outcome.objects.count == 2_500)
         #expect(outcome.changed == 2)
         #expect(outcome.lines.count == 2)
@@ -92,7 +77,7 @@ import Testing
         let all = ObjectChangeTests.agencies(1_500)
         let node = FakeNode(differing: Set(all.map(\.code)))
         let outcome = await node.run.apply(all)
-        #expect(node.requests.withLock { $0 } == ["dry run 1000", "apply 1000", "apply 500"])
+        #expect(node.requests.withLock { $0 } == ["dry run 1000", "dry run 500", "apply 1000", "apply 500"])
         #expect(outcome.appliedText(colours: false).contains("\napplied in 2 steps, each as a whole"))
     }
 
@@ -106,8 +91,7 @@ import Testing
 
     @Test func aRequestWithoutAnAnswerMayHaveBeenApplied() async {
         let lost = CommandError(ErrorCode.unavailable.rawValue, "no node answers", status: .tryAgain)
-        let run = ChangeRun(
-            change: { _, _ throws(CommandError) in throw lost }, applyOne: { _ throws(CommandError) in throw lost })
+        let run = ChangeRun(change: { _, _ throws(CommandError) in throw lost })
         let outcome = await run.apply(ObjectChangeTests.agencies(2))
         #expect(outcome.failure?.details == ["0 objects applied, and perhaps more; repeat the command"])
     }
@@ -126,7 +110,7 @@ import Testing
                 answer.held = request.isDryRun ? 1 : nil
                 answer.policyIndex = request.policyIndex.map { $0 + 10 } ?? 5
                 return answer
-            }, applyOne: { _ throws(CommandError) in throw .bug("unused") })
+            })
     }
 
     @Test func aConsentBindsEveryStepToTheCatalogueThatWasShown() async throws {
@@ -152,18 +136,6 @@ import Testing
             objects: [Self.object(["kind": "dataset", "code": "d", "effect": "updated"])],
             lines: [ChangeLine(kind: "dataset", code: "d", change: change, effect: effect, detail: "")])
         #expect(outcome.risks.isEmpty != isRisk)
-    }
-
-    @Test func nodesOfTheFirstReleaseTakeOneAfterTheOther() async {
-        let node = FakeNode(differing: [], refused: "a2", isOfFirstRelease: true)
-        let outcome = await node.run.apply(ObjectChangeTests.agencies(4))
-        #expect(node.requests.withLock { $0 } == ["catalogue.apply", "catalogue.apply", "catalogue.apply"])
-        #expect(outcome.objects.map { $0.row["index"] } == [7, 7])
-        #expect(outcome.objects.map { $0.row["place"] } == ["f.yaml:1", "f.yaml:2"])
-        #expect(outcome.failure?.headline == "f.yaml:3: agency a2: code: no")
-        #expect(outcome.failure?.details == ["only 2 objects before it are applied"])
-        #expect(outcome.failure?.status == .badData)
-        await #expect(throws: CommandError.self) { try await node.run.preview(ObjectChangeTests.agencies(1)) }
     }
 
     // MARK: Reports
@@ -235,7 +207,7 @@ import Testing
                 """)
     }
 
-    /// The columns and members of the first release, for programs.
+    /// The columns and members that programs read.
     @Test func programsReadWhatTheyDid() {
         #expect(
             Self.outcome.applied.rendered(.csv).split(separator: "\r\n").prefix(2)

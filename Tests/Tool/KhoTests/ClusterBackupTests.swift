@@ -8,11 +8,10 @@ import Testing
 
 /// What `kho cluster health` says of backups.
 @Suite struct ClusterBackupTests {
-    /// Nil is a node of a release that does not say.
-    private func check(_ nodes: BackupStatus?...) -> String {
+    private func check(_ nodes: BackupStatus...) -> String {
         let statuses: [Result<Document, KhoError>] = nodes.map { backups in
             let status = ClusterStatusTests.status("follower", applied: 1).members ?? []
-            return .success(.object(status + (backups.map { [.init("backups", $0.document)] } ?? [])))
+            return .success(.object(status + [.init("backups", backups.document)]))
         }
         let check = ClusterStatusTests.look(statuses).backup
         return (check.holds ? check.warns ? "warn: " : "" : "fail: ") + check.finding
@@ -20,8 +19,8 @@ import Testing
 
     @Test func theNewestOfAllNodesCounts() {
         let old = BackupStatus(hasKey: true, ageSeconds: 27 * 3_600)
-        #expect(check(old, .init(hasKey: true, ageSeconds: 65), nil) == "the newest is 1m 05s old, from s2")
-        #expect(check(nil, old) == "warn: the newest is 1d 03h old: kho node backup s2 FILE")
+        #expect(check(old, .init(hasKey: true, ageSeconds: 65)) == "the newest is 1m 05s old, from s2")
+        #expect(check(BackupStatus(), old) == "warn: the newest is 1d 03h old: kho node backup s2 FILE")
     }
 
     @Test func keyFilesThatDifferAreWarnedOf() {
@@ -31,11 +30,9 @@ import Testing
             return status
         }
         #expect(check(node("cba"), node("cab"), BackupStatus()).hasPrefix("the newest"))
-        #expect(check(node("a"), node(nil)).hasPrefix("the newest"))
         #expect(check(node("ba"), node("ca")).hasPrefix("warn: s1 lacks the backup key c of s2"))
         #expect(check(node("ba"), node("ca")).contains("; s2 lacks the backup key b of s1"))
         #expect(check(node("ba"), node("ab")).hasPrefix("warn: s2 and s1 encrypt with different"))
-        #expect(check(node("ba"), node(nil)).hasPrefix("warn: s2 runs an older release"))
         #expect(check(node(nil, unreadable: "/k")).hasPrefix("warn: s1 cannot read a backup key in /k"))
     }
 
@@ -71,13 +68,11 @@ import Testing
         #expect(check(filled, .init(hasKey: true, ageSeconds: nil)).hasPrefix("fail: no node that answers knows of"))
         #expect(check(filled, .init(hasKey: true, ageSeconds: 1)).hasPrefix("the newest"))
         #expect(check(filled, waiving) == "none is needed: [backup] required = false")
-        #expect(check(filled, nil).hasPrefix("fail: "))
     }
 
     @Test func aClusterWithoutBackupsIsWarned() {
         let keyless = BackupStatus(hasKey: false, ageSeconds: nil)
         #expect(check(keyless).hasPrefix("warn: no node that answers has a backup key"))
         #expect(check(keyless, .init(hasKey: true, ageSeconds: nil)).hasSuffix("one: kho node backup s2 FILE"))
-        #expect(check(keyless, nil) == "unknown: s2 runs an older release")
     }
 }

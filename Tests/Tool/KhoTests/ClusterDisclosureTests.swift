@@ -9,29 +9,28 @@ import Testing
 @testable import ClusterAdmin
 @testable import kho
 
-/// What health and the upgrade make of the nodes' disclosure logs.
+/// What health makes of the nodes' disclosure logs.
 @Suite struct ClusterDisclosureTests {
-    private func look(level: Int64, _ change: (inout NodeStatus.Disclosures) -> Void = { _ in }) -> ClusterStatus {
+    private func look(_ change: (inout NodeStatus.Disclosures) -> Void = { _ in }) -> ClusterStatus {
         var log = NodeStatus.Disclosures()
         (log.diskBytes, log.diskFreeBytes, log.unmarkedSeconds) = (100, 21, 3_599)
         change(&log)
         let status = ClusterStatusTests.status("leader", applied: 184_211).members ?? []
-        let more: [Document.Member] = [.init("level", .int(level)), .init("disclosures", log.document)]
+        let more: [Document.Member] = [.init("disclosures", log.document)]
         return ClusterStatusTests.look([.success(.object(status + more))])
     }
 
-    @Test func missingFilesAreNamedAndALevelWithoutTheLogIsAWarning() throws {
-        let status = look(level: 3) { ($0.folder, $0.missingFiles, $0.firstMissingFile) = ("/log", 2, "a.jsonl") }
+    @Test func missingFilesAreNamed() throws {
+        let status = look { ($0.folder, $0.missingFiles, $0.firstMissingFile) = ("/log", 2, "a.jsonl") }
         let check = try #require(status.disclosures)
         #expect(!check.holds)
         #expect(check.finding.hasPrefix("s1 lacks files of its log (2, the first is /log/a.jsonl); mount the disk"))
-        #expect(look(level: 2).disclosures?.warns == true)
     }
 
     @Test func aFillingDiskAndLinesWithoutAMarkAreWarnings() throws {
-        let well = try #require(look(level: 3).disclosures)
+        let well = try #require(look().disclosures)
         #expect(well.holds && !well.warns)
-        let check = try #require(look(level: 3) { ($0.diskFreeBytes, $0.unmarkedSeconds) = (20, 3_600) }.disclosures)
+        let check = try #require(look { ($0.diskFreeBytes, $0.unmarkedSeconds) = (20, 3_600) }.disclosures)
         #expect(check.holds && check.warns)
         #expect(check.finding.hasPrefix("s1 has filled 80 % of the log's disk; lines of s1 have had no mark for 1h"))
     }
@@ -88,19 +87,13 @@ import Testing
         #expect(text.utf8.starts(with: [0xEF, 0xBB, 0xBF]) == isForSpreadsheet)
     }
 
-    @Test func anOlderNodeIsSaidToKeepNoLogAndAnotherRefusalKeepsItsWords() {
-        let old = ClusterLogs.explain(.node(WireError(.unsupported, detail: "no such method: disclosure.search")))
-        #expect(old.reason == "its release keeps no disclosure log")
-        #expect(old.failure.description.contains("too old to keep a disclosure log\n  try: kho cluster status"))
+    @Test func aRefusalKeepsItsWords() {
         let other = ClusterLogs.explain(.node(WireError(.refused, detail: "why")))
         #expect(other.reason == "why" && other.failure.number == ErrorCode.refused.rawValue)
     }
 
-    @Test func aLogThatCannotBeWrittenStopsTheUpgradeAndFailsHealthAfterIt() throws {
-        let before = look(level: 2) { $0.trouble = "why" }, after = look(level: 3) { $0.trouble = "why" }
-        #expect(before.disclosures?.warns == true && before.disclosures?.holds == true)
-        #expect(after.disclosures?.holds == false && look(level: 3) { $0.wasBroken = true }.disclosures?.holds == false)
-        #expect(throws: CommandError.self) { try before.beginsDisclosures(at: 3) }
-        #expect(try look(level: 2).beginsDisclosures(at: 3) && !after.beginsDisclosures(at: 4))
+    @Test func aLogThatCannotBeWrittenOrWasChangedFailsHealth() {
+        #expect(look { $0.trouble = "why" }.disclosures?.holds == false)
+        #expect(look { $0.wasBroken = true }.disclosures?.holds == false)
     }
 }

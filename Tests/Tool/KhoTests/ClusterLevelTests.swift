@@ -20,29 +20,43 @@ import Testing
     }
 
     @Test func theHeadingNamesTheLevel() {
-        #expect(look(level: 0, known: [0, 0, 0]).levelText == nil)
-        #expect(look(level: 1, known: [1, 1, nil]).levelText == "level 1")
-        #expect(look(level: 0, known: [1, 1, 1]).levelText == "level 0 of 1: kho cluster upgrade")
-        #expect(look(level: 0, known: [1, 0, 1]).levelText == "level 0 of 1, which s2 does not know")
-        #expect(look(level: 1, known: [1, 2, 1]).levelText == "level 1 of 2, which s1, s3 do not know")
-        let report = look(level: 1, known: [1, 1, 1]).statusReport
-        #expect(report.rendered(.table).split(separator: "\n")[0].hasSuffix("  level 1"))
-        #expect(report.body["level"] == 1)
-        #expect(report.body["nodes"]?.array?.map { $0["knownLevel"] } == [1, 1, 1])
+        #expect(look(level: 8, known: [8, 8, nil]).levelText == "level 8")
+        #expect(look(level: 7, known: [8, 8, 8]).levelText == "level 7 of 8: kho cluster upgrade")
+        #expect(look(level: 7, known: [8, 7, 8]).levelText == "level 7 of 8, which s2 does not know")
+        #expect(look(level: 8, known: [8, 9, 8]).levelText == "level 8 of 9, which s1, s3 do not know")
+        let report = look(level: 8, known: [8, 8, 8]).statusReport
+        #expect(report.rendered(.table).split(separator: "\n")[0].hasSuffix("  level 8"))
+        #expect(report.body["level"] == 8)
+        #expect(report.body["nodes"]?.array?.map { $0["knownLevel"] } == [8, 8, 8])
+    }
+
+    @Test func aClusterThatWaitsForItsUpgradeSaysSo() throws {
+        let (waiting, finding) = (look(level: 6, known: [8, 8, 8]), "no client is served until kho cluster upgrade")
+        #expect(waiting.statusReport.heading?.hasSuffix("level 6 of 8: " + finding) == true)
+        #expect(waiting.upgrade == .init(name: "upgrade", holds: false, finding: "level 6 of 8: " + finding))
+        #expect(try waiting.nextLevel(without: []) == 8)
+        try waiting.checkLevelStaysServed()
+    }
+
+    @Test func theLastReleaseIsNotRestartedBelowItsNewestLevel() throws {
+        let serving = look(level: 6, known: [7, 7, 7])
+        #expect(serving.upgrade.holds)
+        #expect(throws: CommandError.self) { try serving.checkLevelStaysServed() }
+        try look(level: 7, known: [7, 7, 7]).checkLevelStaysServed()
     }
 
     @Test func theNewestLevelIsNext() throws {
-        #expect(try look(level: 0, known: [0, 0, 0]).nextLevel(without: []) == nil)
-        #expect(try look(level: 2, known: [2, 2, 2]).nextLevel(without: []) == nil)
-        #expect(try look(level: 0, known: [2, 2, 2]).nextLevel(without: []) == 2)
+        #expect(try look(level: 7, known: [7, 7, 7]).nextLevel(without: []) == nil)
+        #expect(try look(level: 9, known: [9, 9, 9]).nextLevel(without: []) == nil)
+        #expect(try look(level: 7, known: [9, 9, 9]).nextLevel(without: []) == 9)
         // What the leader has heard of it decides.
-        #expect(try look(level: 0, known: [1, nil, 1]).nextLevel(without: []) == 1)
-        #expect(try look(level: 0, known: [1, nil, 1]).nextLevel(without: ["s2"]) == 1)
+        #expect(try look(level: 7, known: [8, nil, 8]).nextLevel(without: []) == 8)
+        #expect(try look(level: 7, known: [8, nil, 8]).nextLevel(without: ["s2"]) == 8)
     }
 
     @Test func aMajorityOfTheVotersIsNotLeftOut() throws {
-        let five = look(level: 0, known: [1, 1, nil, nil, 1])
-        #expect(try five.nextLevel(without: ["s3", "s4", "s4"]) == 1)
+        let five = look(level: 7, known: [8, 8, nil, nil, 8])
+        #expect(try five.nextLevel(without: ["s3", "s4", "s4"]) == 8)
         let error = #expect(throws: CommandError.self) { try five.nextLevel(without: ["s2", "s3", "s4"]) }
         #expect(error?.message == "--without leaves 2 of 5 voters, which is no majority")
     }
@@ -50,23 +64,13 @@ import Testing
     @Test func whoDoesNotKnowTheLevelIsNamed() {
         func error(_ without: [String]) -> CommandError? {
             do throws(CommandError) {
-                _ = try look(level: 0, known: [1, 0, 1]).nextLevel(without: without)
+                _ = try look(level: 7, known: [8, 7, 8]).nextLevel(without: without)
                 return nil
             } catch { return error }
         }
-        #expect(error([])?.message == "not every member knows level 1")
-        #expect(error([])?.details == ["s2 runs khod 0.1.0"])
+        #expect(error([])?.message == "not every member knows level 8")
+        #expect(error([])?.details == ["s2 runs khod 0.9.0"])
         #expect(error(["s2"]) == error([]), "it runs, and would drop out")
         #expect(error(["n9"])?.message == "there is no member \"n9\"; the members are s1, s2, s3")
-    }
-
-    @Test func nodesOfTheFirstReleaseKnowLevelNull() throws {
-        let members: Document = [
-            "name": "a", "role": "storage", "cluster": "c", "incarnation": "i", "peer": "a:1", "admin": "a:2",
-            "version": "0.1.0", "client": "",
-        ]
-        #expect(try NodeDescription(document: members).newestLevel == 0)
-        let newer = Document.object((members.members ?? []) + [.init("knownLevel", 3)])
-        #expect(try NodeDescription(document: newer).newestLevel == 3)
     }
 }

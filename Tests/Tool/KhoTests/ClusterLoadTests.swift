@@ -10,7 +10,7 @@ import Testing
 /// How full nodes are and what they do, as `status` and `health` tell it.
 @Suite struct ClusterLoadTests {
     private func node(
-        state: Int64, free: Int64, reads: Int64 = 0, starts: Int64 = 1, level: Int64 = 2, known: Int64 = 2
+        state: Int64, free: Int64, reads: Int64 = 0, starts: Int64 = 1, level: Int64 = 8, known: Int64 = 8
     ) -> Result<Document, KhoError> {
         let status = ClusterStatusTests.status("leader", applied: 184_211).members ?? []
         return .success(
@@ -22,7 +22,8 @@ import Testing
                             "stateBytes": .int(state), "stateLimitBytes": 1_000, "diskFreeBytes": .int(free),
                             "diskBytes": 4_000,
                         ]),
-                    .init("requests", ["reads": .int(reads), "writes": 7]), .init("starts", .int(starts)),
+                    .init("requests", ["reads": .int(reads), "writes": 7, "errors": 0, "latencies": []]),
+                    .init("starts", .int(starts)),
                     .init("level", .int(level)), .init("knownLevel", .int(known)),
                 ]))
     }
@@ -39,10 +40,10 @@ import Testing
 
     /// Not while a member is missing, or runs an older release: then it would be refused.
     @Test func aLevelThatCouldBeRaisedIsAWarning() {
-        let ready = node(state: 1, free: 4_000, level: 1)
+        let ready = node(state: 1, free: 4_000, level: 7)
         #expect(ClusterStatusTests.look([ready, ready]).upgrade.warns)
-        #expect(ClusterStatusTests.look([ready, ready]).upgrade.finding == "level 1 of 2: kho cluster upgrade")
-        #expect(!ClusterStatusTests.look([ready, node(state: 1, free: 4_000, level: 1, known: 1)]).upgrade.warns)
+        #expect(ClusterStatusTests.look([ready, ready]).upgrade.finding == "level 7 of 8: kho cluster upgrade")
+        #expect(!ClusterStatusTests.look([ready, node(state: 1, free: 4_000, level: 7, known: 7)]).upgrade.warns)
         #expect(!ClusterStatusTests.look([ready, ClusterStatusTests.refused]).upgrade.warns)
         #expect(!ClusterStatusTests.look([node(state: 1, free: 4_000)]).upgrade.warns)
     }

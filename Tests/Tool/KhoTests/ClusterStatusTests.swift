@@ -1,5 +1,6 @@
 import AdminWire
 import Console
+import Core
 import KhoClient
 import Testing
 
@@ -17,17 +18,23 @@ import Testing
 
     static func status(_ role: String, applied: Int64, commit: Int64 = 184_211, leader: Int64 = 1, alarms: [Document] = []) -> Document {
         [
-            "version": "0.1.0", "raftRole": .string(role), "term": 8, "leader": .int(leader), "lastIndex": 184_211, "commitIndex": .int(commit),
+            "version": "0.9.0", "raftRole": .string(role), "term": 8, "leader": .int(leader), "lastIndex": 184_211, "commitIndex": .int(commit),
             "appliedIndex": .int(applied), "logBytes": 1_073_741_824, "dataBytes": 1_073_741_824, "syncMicroseconds99": 300, "alarms": .array(alarms),
         ]
     }
 
-    /// What else a node of release 0.1.0 says. Of two members with one name the first counts.
+    /// What else a sound node says. Of two members with one name the first counts.
     private static let rest: Document = [
         "name": "s", "role": "storage", "cluster": "bac-giang", "incarnation": "00000000000000ff", "peer": "s:7401", "admin": "s:7402", "client": "",
         "clusterID": "7c1e00000000000000000000000000ff", "node": 1, "policyIndex": 1, "checkpointIndex": 1, "logTime": 1, "stalenessMilliseconds": .null,
         "draining": false, "readMode": "read-index", "readLease": false, "reads": .null, "largeWritesHeld": .null, "snapshotsInstalled": 0, "damage": .null,
         "connections": 0, "peers": NodeStatus.Peers().document, "members": [], "followers": [],
+        "level": 8, "knownLevel": 8, "starts": 1, "time": .int(WallClock.now()), "certificateStart": 0,
+        "certificateEnd": 9_000_000_000_000, "authorityStart": 0, "authorityEnd": 9_000_000_000_000, "authorities": 1,
+        "trusted": [], "certificateFault": .null, "lastTerm": 8, "requests": .null, "refusedTokens": [],
+        "endingKeys": [], "space": NodeStatus.Space().document, "disclosures": NodeStatus.Disclosures().document,
+        "backups": BackupStatus(hasKey: true, ageSeconds: 5).document, "indexes": IndexSummary().document,
+        "encryption": EncryptionStatus().document, "rewrite": ["days": 7, "rewritesEnded": 0, "removals": []],
     ]
 
     static func follower(_ node: Int64, isActive: Bool = true, isDeaf: Bool = false) -> Document {
@@ -53,12 +60,12 @@ import Testing
             ], learners: 1)
         #expect(
             look.statusReport.rendered(.table) == """
-                Cluster bac-giang  7c1e…  3 voters, 1 query node  tolerates 1 failure
+                Cluster bac-giang  7c1e…  3 voters, 1 query node  tolerates 1 failure  level 8
                 NODE  NAME  ADDRESS        ROLE    STATE    VERSION  TERM     LAST  APPLIED     LAG  SYNC p99   DATA  FULL  ALARMS
-                #1    s1    10.0.0.1:7401  leader  healthy  0.1.0       8  184,211  184,211       –    0.3 ms  2 GiB     –  –
-                #2    s2    10.0.0.2:7401  voter   lagging  0.1.0       8  184,211  123,020  61,191    0.3 ms  2 GiB     –  SLOW_DISK
-                #3    s3    10.0.0.3:7401  voter   healthy  0.1.0       8  184,211  164,211  20,000    0.3 ms  2 GiB     –  –
-                #4    q4    10.0.0.4:7401  query   healthy  0.1.0       8  184,211  184,211       0    0.3 ms  2 GiB     –  –
+                #1    s1    10.0.0.1:7401  leader  healthy  0.9.0       8  184,211  184,211       –    0.3 ms  2 GiB     –  –
+                #2    s2    10.0.0.2:7401  voter   lagging  0.9.0       8  184,211  123,020  61,191    0.3 ms  2 GiB     –  SLOW_DISK
+                #3    s3    10.0.0.3:7401  voter   healthy  0.9.0       8  184,211  164,211  20,000    0.3 ms  2 GiB     –  –
+                #4    q4    10.0.0.4:7401  query   healthy  0.9.0       8  184,211  184,211       0    0.3 ms  2 GiB     –  –
 
                 """)
         #expect(look.statusReport.body["nodes"]?.array?.map { $0["node"] } == ["n1", "n2", "n3", "n4"])
@@ -77,15 +84,15 @@ import Testing
                 .success(with(Self.status("learner", applied: 184_210, alarms: ["TOKENS"]), [.init("refusedTokens", .array(refused))])),
             ], learners: 1)
         #expect(
-            look.healthReport(of: look.checks).rendered(.table).split(separator: "\n").suffix(11) == [
-                "alarms        no    q2 TOKENS (issuer lgsp, rule 5)", "versions      yes   0.1.0",
+            look.healthReport(of: look.checks).rendered(.table).split(separator: "\n").dropFirst(5).prefix(11) == [
+                "alarms        no    q2 TOKENS (issuer lgsp, rule 5)", "versions      yes   0.9.0",
                 "keys          warn  one of issuer lgsp expires in 21 days, one of issuer sso expires in 1 day, all of issuer old have expired: register the next one beside it (kho issuer apply)",
                 "certificates  yes   none expires within 30 days",
-                "space         yes   no state and no disk is 80 % full", "upgrade       yes   level 0",
+                "space         yes   no state and no disk is 80 % full", "upgrade       yes   level 8",
                 "clients       yes   query nodes: q2", "maintenance   yes   no node is drained",
-                "backup        yes   unknown: s1 runs an older release",
+                "backup        yes   the newest is 5s old, from s1",
                 "cluster       yes   only cluster 7c1e00000000000000000000000000ff answers",
-                "encryption    yes   unknown: s1 runs an older release; unknown: q2 runs an older release",
+                "encryption    yes   all nodes keep data and keys on encrypted storage",
             ])
         #expect(look.checks.filter { !$0.holds }.map(\.name) == ["alarms"])
         let plain = Self.look([.success(Self.status("leader", applied: 184_211)), .success(Self.status("learner", applied: 184_211))], learners: 1)
@@ -115,7 +122,7 @@ import Testing
         let rows = look.statusReport.body["nodes"]?.array ?? []
         #expect(rows.map { $0["state"] } == ["healthy", "healthy", "deaf"])
         #expect(rows.map { $0["alarms"] } == [["NO_SPARE"], [], ["DEAF"]])
-        #expect(look.statusReport.heading?.hasSuffix("tolerates 0 failures") == true)
+        #expect(look.statusReport.heading?.hasSuffix("tolerates 0 failures  level 8") == true)
         let finding = "s1 NO_SPARE, s3 DEAF (answers here, but not the leader: is 10.0.0.3:7401 open?)"
         #expect(look.checks.filter { !$0.holds }.map(\.finding) == [finding])
         // One that answers nobody has both said of it.
@@ -128,8 +135,8 @@ import Testing
             let levels: [Document.Member] = [.init("level", .int(level)), .init("knownLevel", .int(level))]
             return .success(.object((Self.status(role, applied: 184_211).members ?? []) + levels + more))
         }
-        let leader = at(3, "leader", [.init("followers", [Self.follower(2), Self.follower(3, isDeaf: true)])])
-        let look = Self.look([leader, at(3, "follower"), at(2, "follower")])
+        let leader = at(8, "leader", [.init("followers", [Self.follower(2), Self.follower(3, isDeaf: true)])])
+        let look = Self.look([leader, at(8, "follower"), at(7, "follower")])
         let remedy = "install the new release on s3, then systemctl restart khod there"
         #expect(look.checks.filter { !$0.holds && $0.finding.contains(remedy) }.map(\.name) == ["members", "alarms"])
         #expect(look.statusReport.heading?.contains(remedy) == true)
@@ -138,7 +145,7 @@ import Testing
         let obstacle = #expect(throws: Obstacle.self) { try look.checkTransfer(to: "s3") }
         #expect(obstacle?.error.message.description.contains(remedy) == true)
         // Before the level is raised, an older release takes part.
-        let mixed = Self.look([at(2, "leader"), at(2, "follower")])
+        let mixed = Self.look([at(7, "leader"), at(7, "follower")])
         try mixed.checkLevelIsKnown(by: mixed.nodes)
     }
 
@@ -147,7 +154,7 @@ import Testing
         let row = look.statusReport.body["nodes"]?.array?[1]
         #expect(row?["state"] == "unreachable")
         #expect(row?["trouble"] == "Connection refused")
-        #expect(look.statusReport.heading == "Cluster bac-giang  7c1e…  3 voters, 0 query nodes  tolerates 0 failures")
+        #expect(look.statusReport.heading == "Cluster bac-giang  7c1e…  3 voters, 0 query nodes  tolerates 0 failures  level 8")
         #expect(look.checks.filter { !$0.holds }.map(\.name) == ["members"])
         #expect(look.hasQuorum)
     }
@@ -156,7 +163,7 @@ import Testing
         let look = Self.look([.success(Self.status("candidate", applied: 5, leader: 0)), Self.refused, .failure(.timedOut)])
         #expect(!look.hasQuorum)
         #expect(look.leader == nil)
-        #expect(look.statusReport.heading == "Cluster bac-giang  7c1e…  3 voters, 0 query nodes  NO QUORUM: 1 of 3 voters answers; s1 has the newest log")
+        #expect(look.statusReport.heading == "Cluster bac-giang  7c1e…  3 voters, 0 query nodes  NO QUORUM: 1 of 3 voters answers; s1 has the newest log  level 8")
         let error = look.explanation(of: CommandError(.timedOut))
         #expect(error.status == .unreachable)
         #expect(

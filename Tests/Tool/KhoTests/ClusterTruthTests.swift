@@ -19,7 +19,7 @@ import Testing
         let followers = (2...5).map { (number: Int64) -> Document in
             [
                 "node": .int(number), "matchIndex": 184_211, "state": "replicate",
-                "active": .bool(heard.contains(number)),
+                "active": .bool(heard.contains(number)), "deaf": false,
             ]
         }
         return node(.object((more.members ?? []) + [.init("followers", .array(followers))]), role: "leader")
@@ -45,7 +45,11 @@ import Testing
 
     @Test func aQueryNodeThatStaysColdIsAWarning() throws {
         func memory(_ minutes: Int64) -> ClusterStatus.Check? {
-            let query: Status = node(["coldMinutes": .int(minutes), "dataBytes": .int(8 << 30)])
+            let space: Document = [
+                "stateBytes": .int(8 << 30), "stateLimitBytes": .int(64 << 30), "diskFreeBytes": .null,
+                "diskBytes": .null,
+            ]
+            let query: Status = node(["coldMinutes": .int(minutes), "space": space])
             return look(leader(hearing: [2, 3]), node(), node(), query, isQuery: true).checks.first {
                 $0.name == "memory"
             }
@@ -77,7 +81,7 @@ import Testing
         let look = look(alone, alone, alone, alone, isQuery: true)
         #expect(failed(look) == ["leader", "quorum", "clients"])
         #expect(look.statusReport.body["quorum"] == false)
-        #expect(look.statusReport.heading?.hasSuffix("NO LEADER: 3 of 3 voters answer") == true)
+        #expect(look.statusReport.heading?.hasSuffix("NO LEADER: 3 of 3 voters answer  level 8") == true)
     }
 
     @Test func aQuorumNeedNotAnswerTheCaller() {

@@ -32,9 +32,9 @@ import Testing
         }
     }
 
-    @Test func nothingIsClaimedOfOlderAndSilentNodes() {
-        let finding: String = "unknown: n1 runs an older release; unknown: n2 does not report"
-        let check: ClusterStatus.Check = EncryptionHealth(members: [("n1", nil)], silent: ["n2"]).check
+    @Test func nothingIsClaimedOfSilentNodes() {
+        let finding: String = "unknown: n2 does not report"
+        let check: ClusterStatus.Check = EncryptionHealth(members: [], silent: ["n2"]).check
         #expect(check == .init(name: "encryption", holds: true, finding: finding))
     }
 }

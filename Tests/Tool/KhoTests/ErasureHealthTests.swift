@@ -36,8 +36,7 @@ import Testing
     }
 
     @Test func nothingIsClaimedThatOneMemberDoesNotConfirm() throws {
-        #expect(try row(.init(name: "n2")) == "warn: unknown: n2 runs an older release")
-        #expect(try row(.init(name: "n2", answers: false)) == "warn: unknown: n2 does not answer")
+        #expect(try row(.init(name: "n2")) == "warn: unknown: n2 does not answer")
         #expect(try row(node { $0.cleanBefore = nil }) == "the first rewrites are due before 1970-01-16T00:00:00Z")
         #expect(
             try row(node { $0.lostFolder = "/d/lost" })

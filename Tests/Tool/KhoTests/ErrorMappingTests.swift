@@ -94,4 +94,12 @@ import Testing
         #expect(ConditionArgument(argument: "index:17")?.value == .modifiedAt(LogIndex(17)))
         #expect(ConditionArgument(argument: "index:") == nil)
     }
+
+    @Test func aNodeOfAnOlderReleaseIsNamedWithTheRemedy() {
+        let detail = "n1 runs khod 0.7.0, which is older than 0.8.0"
+        let error = CommandError(WireError(.unsupported, path: "release", detail: detail))
+        #expect(error.message.description == detail)
+        #expect(error.details.isEmpty)
+        #expect(error.remedy?.description.hasSuffix("run kho cluster upgrade") == true)
+    }
 }

@@ -14,10 +14,7 @@ import Testing
     /// Three voters and the query nodes. The first voter says `first` and they say `query`; both override the rest.
     private func look(first: Document = [:], query: Document = [:], queries: Int = 1, down: Int = 0) -> ClusterStatus {
         func node(_ role: String, _ more: Document) -> Result<Document, KhoError> {
-            let usual: Document = [
-                "level": 4, "knownLevel": 4, "backups": BackupStatus().document,
-                "disclosures": NodeStatus.Disclosures().document,
-            ]
+            let usual: Document = ["backups": BackupStatus().document]
             let parts: [Document] = [more, usual, ClusterStatusTests.status(role, applied: 184_211)]
             let members: [Document.Member] = parts.flatMap { $0.members ?? [] }
             return .success(.object(members))
@@ -55,6 +52,18 @@ import Testing
         #expect(look(down: 2).serving.verdict == .no)
         #expect(line(look(query: ["damage": "why"]).serving) == "NO: no query node takes clients")
         #expect(look(first: ["alarms": ["LOW_SPACE"]]).serving.verdict == .warn)
+    }
+
+    @Test func aClusterBelowTheServedLevelDoesNotServe() {
+        var status = look()
+        for index in status.nodes.indices {
+            status.nodes[index].status = status.nodes[index].status.map { answer in
+                var answer = answer
+                answer.identity.level = 6
+                return answer
+            }
+        }
+        #expect(line(status.serving) == "NO: level 6 of 8: no client is served until kho cluster upgrade")
     }
 
     @Test func withoutAnArchiveTheNewestBackupDecides() {
@@ -99,11 +108,9 @@ import Testing
     @Test func aLogThatIsNotWrittenIsNotAccountable() {
         var log = NodeStatus.Disclosures()
         log.wasBroken = true
-        #expect(line(look().accountable) == "yes: reads of personal data are logged")
+        #expect(line(look().accountable).hasPrefix("yes: reads of personal data are logged; erased records stay"))
         #expect(look(query: ["disclosures": log.document]).accountable.verdict == .no)
         #expect(line(look(query: ["alarms": ["AUDIT"]]).accountable).hasPrefix("NO: q4 has the alarm AUDIT"))
-        let old = ClusterStatusTests.look([.success(ClusterStatusTests.status("leader", applied: 184_211))])
-        #expect(line(old.accountable).hasPrefix("NO: reads of personal data are not logged"))
     }
 
     @Test func theLongestTermDecidesWhenErasedRecordsLeave() {
@@ -119,17 +126,18 @@ import Testing
         #expect(lastDay(7, 0) == nil)
     }
 
-    @Test func checksThatPassAreFolded() {
+    @Test func checksThatPassAreFolded() throws {
         let status = look()
         func text(showsAll: Bool, _ language: Language = .english) -> String {
             status.healthText(
                 of: [status.leading, status.quorum, status.backup], showsAll: showsAll,
                 on: Terminal(outputIsTerminal: true), in: Localization(language))
         }
+        let day = try #require(status.erasureHealth.lastDay).text
         let expected = """
             Serving?      yes  query nodes: q4; tolerates 0 failures
             Restorable?   NO   no node that answers knows of a backup
-            Accountable?  yes  reads of personal data are logged
+            Accountable?  yes  reads of personal data are logged; erased records stay on the nodes until \(day)
 
             CHECK   OK    FINDING
             backup  warn  no node that answers has a backup key: kho node backup-key --help

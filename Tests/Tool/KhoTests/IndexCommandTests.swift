@@ -44,19 +44,18 @@ import Testing
     }
 
     @Test func healthTellsOfIndexesOnlyIfThereAreAny() {
-        func look(level: Int64, _ summaries: [IndexSummary?]) -> ClusterStatus {
+        func look(_ summaries: [IndexSummary]) -> ClusterStatus {
             ClusterStatusTests.look(
                 summaries.enumerated().map { place, summary in
                     var members = ClusterStatusTests.status("follower", applied: 9 - Int64(place)).members ?? []
-                    members.append(.init("level", .int(level)))
-                    if let summary { members.append(.init("indexes", summary.document)) }
+                    members.append(.init("indexes", summary.document))
                     return .success(.object(members))
                 })
         }
         let one = IndexSummary([index { _ in }])
-        #expect(look(level: 3, [IndexSummary([]), nil]).indexes == nil)
+        #expect(look([IndexSummary([])]).indexes == nil)
         #expect(
-            look(level: 3, [one, one]).indexes == .init(name: "indexes", holds: true, finding: "1 of 1 being built"))
+            look([one, one]).indexes == .init(name: "indexes", holds: true, finding: "1 of 1 being built"))
     }
 
     @Test func anOrderMayBeByTheKeyButNotGivenWithAGroup() throws {
@@ -99,10 +98,6 @@ import Testing
         #expect(remedy().contains("replace one by {fields: [n]}"))
         answer.indexes[0].ranges = 1
         #expect(remedy() == "kho index list d")
-    }
-
-    @Test func nodesWithoutTheMethodsAreCalledOlder() {
-        #expect(IndexCommand.told(WireError(.unsupported)) == .olderNodes("use indexes"))
     }
 
     @Test func duplicatesAreFoundAsAUniqueIndexComparesValues() {

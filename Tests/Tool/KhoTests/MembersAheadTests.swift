@@ -12,7 +12,6 @@ import Testing
             [5, 6, 7, 5].map { .success(ClusterStatusTests.status("follower", applied: $0)) }
         ).nodes
         var statuses = try nodes.map { try $0.status.get() }
-        for place in statuses.indices { statuses[place].identity.knownLevel = 5 }
         change(&statuses[2])
         let addresses = nodes.compactMap(\.endpoint)
         let answers = zip(addresses, statuses).map { ($0, Result<NodeStatus, KhoError>.success($1)) }
@@ -28,7 +27,7 @@ import Testing
         var fences = FenceStatus()
         fences.fencedBy = [FenceStatus.Successor()]
         #expect(try ahead { $0.replica?.fences = fences } == [2])
-        #expect(try ahead { $0.identity.knownLevel = 4 } == [2])
+        #expect(try ahead { $0.identity.knownLevel = 7 } == [2])
         #expect(try ahead { $0.identity.place?.clusterID = "another" } == [2])
         #expect(try ahead { $0.replica?.leader = 0 } == [2])
     }

@@ -4,7 +4,7 @@ import Testing
 
 @testable import kho
 
-/// `--key` is the key of a record. Its other meanings have names of their own, and accept it unseen.
+/// `--key` is the key of a record. Its other meanings have names of their own.
 @Suite struct OptionNameTests {
     /// The value that the command has got for the option.
     private static func value(_ command: String, _ words: [String]) throws -> String? {
@@ -14,7 +14,7 @@ import Testing
         case "archive list": try ArchiveCommand.List.parse(words).archive.key.path
         case "dataset undo": try DatasetUndo.parse(["d", "--since", "1"] + words).key.path
         case "token make": try TokenCommand.Make.parse(["--issuer", "i", "--expires", "1h"] + words).key
-        default: try DatasetInfer.parse(["f.csv"] + words).key
+        default: try DatasetInfer.parse(["f.csv"] + words).keyColumns
         }
     }
 
@@ -22,23 +22,15 @@ import Testing
         ("context add", "--cert-key"), ("node verify", "--backup-key"), ("archive list", "--backup-key"),
         ("dataset undo", "--backup-key"), ("token make", "--signing-key"), ("dataset infer", "--key-columns"),
     ])
-    func bothNamesAreAcceptedUnlessTheyDiffer(_ command: String, _ name: String) throws {
-        for words in [[name, "a"], ["--key", "a"], [name, "a", "--key", "a"]] {
-            #expect(try Self.value(command, words) == "a")
-        }
-        let error = try #require(throws: (any Error).self) { try Self.value(command, [name, "a", "--key", "b"]) }
-        #expect(Kho.message(for: error).hasPrefix("--key is another name of \(name)"))
+    func eachKeyHasItsOwnOption(_ command: String, _ name: String) throws {
+        #expect(try Self.value(command, [name, "a"]) == "a")
+        #expect(throws: (any Error).self) { try Self.value(command, ["--key", "a"]) }
     }
 
     @Test(arguments: [("node verify", "--backup-key"), ("token make", "--signing-key")])
     func aMissingKeyIsAskedForByItsOwnName(_ command: String, _ name: String) throws {
         let error = try #require(throws: (any Error).self) { try Self.value(command, []) }
         #expect(Kho.message(for: error) == "Missing expected argument '\(name) <file>'")
-    }
-
-    @Test func noHelpShowsTheFormerName() {
-        #expect(!ReachOptions.helpMessage(includeHidden: true).contains("--key "))
-        #expect(!NodeCommand.Verify.helpMessage(includeHidden: true).contains("--key "))
     }
 
     @Test(arguments: [

@@ -130,7 +130,7 @@ import Testing
 
     @Test func aRemedyNamesNoFileThatExists() throws {
         #expect(Paths.unusedName(folder.path + "/out", ".csv") == folder.path + "/out-2.csv")
-        let command = try TokenCommand.Make.parse(["--key", path, "--issuer", "i", "--expires", "1h"])
+        let command = try TokenCommand.Make.parse(["--signing-key", path, "--issuer", "i", "--expires", "1h"])
         let error = try #require(throws: CommandError.self) { try command.run() }
         #expect(error.description.contains("-out system") && !error.description.contains("-out \(path)"))
     }

@@ -76,8 +76,8 @@ import Testing
         try look(reserving: 3).checkNoVoterReserved(but: nil)
     }
 
-    @Test func aNodeThatWouldNotStartIsNotToBeRestartedByHand() throws {
-        var node = look().nodes[3]
+    @Test func aNodeThatWouldNotStartIsNotToBeRestartedByHand() {
+        let node = look().nodes[3]
         func remedy(_ answer: Result<RestartAnswer, KhoError>) -> String? {
             do throws(CommandError) {
                 try ClusterStatus.checkRestart(of: [node], answers: [answer])
@@ -91,15 +91,6 @@ import Testing
         for silence in [KhoError.unreachable(["why"]), .timedOut, .node(WireError(.unavailable))] {
             #expect(remedy(.failure(silence))?.contains("whether another restart is running") == true)
         }
-        // An older release agrees, and raises its alarm.
-        var status = try node.status.get()
-        status.identity.certificateFault = "why"
-        status.identity.version = "0.4.0"
-        node.status = .success(status)
-        #expect(remedy(.success(RestartAnswer())) == nil, "its own check has passed")
-        status.identity.version = "0.3.0"
-        node.status = .success(status)
-        #expect(remedy(.success(RestartAnswer()))?.hasPrefix("correct the files") == true)
     }
 
     @Test func clientsWaitForAnOnlyQueryNode() {

@@ -18,18 +18,4 @@ import Testing
         #expect(info.authority(among: other.certificate, chain: issued.certificate) == nil)
         #expect(info.authority(among: other.certificate, chain: issued.certificate + real.certificate) == nil)
     }
-
-    @Test func olderNodesAreJudgedByTheStartOfTheirAuthority() {
-        func node(newest: Int64, authorities: Int64) -> Result<Document, KhoError> {
-            let more: Document = ["authorityStart": .int(newest), "authorities": .int(authorities)]
-            return .success(
-                .object((more.members ?? []) + (ClusterStatusTests.status("follower", applied: 9).members ?? [])))
-        }
-        let look = ClusterStatusTests.look([
-            node(newest: 1_000, authorities: 1), node(newest: 2_000, authorities: 2),
-            node(newest: 2_000, authorities: 1), ClusterStatusTests.refused,
-        ])
-        #expect(look.distrusting(.init(fingerprint: "a", start: 1_000, end: 0)).map(\.name) == ["s3"])
-        #expect(look.distrusting(.init(fingerprint: "b", start: 2_000, end: 0)).map(\.name) == ["s1"])
-    }
 }

@@ -18,9 +18,10 @@ import Testing
         ["cert", "list", "--dir", "TEXT"], ["cert", "node", "--name", "n1", "--host", "h", "--dir", "TEXT"],
         ["cert", "node", "--name", "n1", "--host", "TEXT ?", "--dir", "FOLDER"],
         ["cert", "revoke", "--older-than", "FOLDER/TEXT.toml"], ["cert", "ca", "--days", "TEXT"],
-        ["node", "verify", "TEXT", "--key", "TEXT"], ["node", "verify", "TEXT", "--key", "FOLDER/backup.key"],
-        ["node", "verify", "FOLDER/TEXT.toml", "--key", "FOLDER/backup.key"],
-        ["node", "verify", "x", "--key", "FOLDER/TEXT.toml"], ["node", "backup-key", "FOLDER/TEXT.toml"],
+        ["node", "verify", "TEXT", "--backup-key", "TEXT"],
+        ["node", "verify", "TEXT", "--backup-key", "FOLDER/backup.key"],
+        ["node", "verify", "FOLDER/TEXT.toml", "--backup-key", "FOLDER/backup.key"],
+        ["node", "verify", "x", "--backup-key", "FOLDER/TEXT.toml"], ["node", "backup-key", "FOLDER/TEXT.toml"],
         ["init", "--nodes", "TEXT ?"], ["member", "add", "--learner", "TEXT ?"], ["version", "TEXT"],
         ["get", "units", "1", "--timeout", "TEXT"],
     ]

@@ -38,7 +38,7 @@ extension TestArchive {
         let erased: LogIndex = try store.withReadView { view throws(StoreError) in try view.lastErasure(in: dataset.id)
         }
         return LiveDataset(
-            description, cluster: cluster, at: last, lastErasure: catalogue.level.knowsErasures ? erased : nil)
+            description, cluster: cluster, at: last, lastErasure: erased)
     }
 
     /// Plans from the pieces that there are. It waits for more only if there is `waiting`.

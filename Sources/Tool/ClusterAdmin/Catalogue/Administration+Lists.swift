@@ -16,7 +16,6 @@ extension Administration {
         let node = keepingConnection()
         repeat {
             let page = try await node.call(.cataloguePage, request)
-            guard request.held == nil || page.held == request.held else { throw .nodeChanged }
             objects += page.objects
             request.held = page.held
             request.after = page.next

@@ -119,31 +119,6 @@ extension ChangeOutcome {
     }
 }
 
-extension ChangeOutcome {
-    /// Tells of objects that no node has compared.
-    package func tellUncompared() {
-        guard uncompared > 0 else { return }
-        let count = ClusterStatus.counted(uncompared, "object")
-        StandardStreams.doubt(
-            "\(count) not compared, because too many before them differ; apply some of the files first")
-    }
-
-    /// Whether the cluster's level lets files give back what was taken.
-    var forgetsWithdrawals: Bool { level.map { $0 < Level.three.rawValue } ?? false }
-
-    /// Warns that a deletion does not last, where that is so.
-    package func tellDeletionIsForgotten() {
-        guard forgetsWithdrawals else { return }
-        let needed = Int(Level.three.rawValue)
-        StandardStreams.warn(
-            """
-            remove it from your files too: below level \(needed), kho apply brings it back with its rights; \
-            kho cluster upgrade
-            """
-        )
-    }
-}
-
 extension Report {
     fileprivate func table(_ colours: Bool) -> String {
         rendered(.table, on: Terminal(outputIsTerminal: colours, allowsColour: colours))

@@ -8,18 +8,14 @@ extension ChangeRun {
     /// The preview of the changes, once a person has agreed to its risks. Throws if there are some and nobody agrees.
     package func agreedPlan(of changes: [ObjectChange]) async throws(CommandError) -> ChangeOutcome {
         let plan: ChangeOutcome
-        do throws(CommandError) { plan = try await preview(changes) } catch {
-            guard error.number == ErrorCode.unsupported.rawValue else { throw error.after(0, of: changes.count) }
-            throw .olderNodes("compare files with their catalogue")
-        }
-        guard plan.uncompared > 0 || !plan.risks(of: changes).isEmpty else { return plan }
+        do throws(CommandError) { plan = try await preview(changes) } catch { throw error.after(0, of: changes.count) }
+        guard !plan.risks.isEmpty else { return plan }
         if Confirmation.isPossible { StandardStreams.writeError(asItIs: plan.plannedText(colours: false)) }
-        plan.tellUncompared()
-        plan.tellRisks(of: changes)
+        plan.tellRisks()
         try Confirmation.ask(
             "apply these changes", act: "this plan", remedy: "--yes to apply it, or kho diff to see all of it",
             refusal: "nothing was applied")
-        // A node that names no version of its catalogue cannot refuse another one.
+        // A node of release 0.8.0 names no version of its catalogue, and cannot refuse another one.
         if plan.policyIndex == nil, try await preview(changes).lines.map(\.claim) != plan.lines.map(\.claim) {
             throw CommandError(
                 ErrorCode.refused.rawValue, "the catalogue has changed since the plan was shown; repeat the command")
@@ -30,11 +26,11 @@ extension ChangeRun {
 
 extension ChangeOutcome {
     /// Prints what needs consent.
-    package func tellRisks(of changes: [ObjectChange]) {
-        for risk in risks(of: changes) { StandardStreams.note("needs consent: \(risk)") }
+    package func tellRisks() {
+        for risk in risks { StandardStreams.note("needs consent: \(risk)") }
     }
 
-    /// What the nodes do only with consent. Where they name no risks, every line that may be one stands for them.
+    /// What the nodes do only with consent. Those of release 0.8.0 name no risks, so every line that may be one counts.
     var risks: [Message] {
         guard policyIndex == nil else {
             return objects.map(\.result).flatMap { object in
@@ -47,14 +43,6 @@ extension ChangeOutcome {
         return lines.filter { $0.mayBeRisk && updated.contains($0.objectName) }.map {
             "\(Message("\(words: $0.kind) \($0.code)")): \(Message.word($0.change))"
         }
-    }
-
-    /// Adds the agreements to which `fields: "*"` gives further fields, where an unchanged file can do that.
-    func risks(of changes: [ObjectChange]) -> [Message] {
-        let widened = Set(lines.filter { forgetsWithdrawals && $0.change.hasPrefix("~ fields ") }.map(\.objectName))
-        let starred = changes.filter { $0.document["fields"] == "*" && widened.contains($0.objectName) }
-        return risks
-            + starred.map { "agreement \($0.code): below level 3, \"*\" also grants fields that came later" }
     }
 }
 

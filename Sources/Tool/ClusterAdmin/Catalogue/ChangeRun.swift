@@ -1,4 +1,3 @@
-import AdminClient
 import AdminWire
 import Catalogue
 import Console
@@ -18,18 +17,14 @@ package struct ChangeOutcome: Sendable {
     var objects: [Object] = []
     /// The differences that the nodes found.
     package var lines: [ChangeLine] = []
-    /// Requests that took effect, each as a whole; 0 with nodes that take one object at a time.
+    /// Requests that took effect, each as a whole.
     var requests = 0
-    /// Changes that nodes up to release 0.7.0 have not compared, because too many before them differ.
-    var uncompared = 0
-    /// The cluster's level; nil if no node has said it.
-    var level: Int64?
     /// The version of the catalogue that the first answer names.
     var policyIndex: Int64?
     /// Why the rest was not done.
     package var failure: CommandError?
 
-    /// Whether anything differs from the files. Older nodes make no remarks.
+    /// Whether anything differs from the files.
     package var differs: Bool { lines.contains { !$0.isRemark } || changed > 0 }
 }
 
@@ -37,8 +32,6 @@ package struct ChangeOutcome: Sendable {
 package struct ChangeRun: Sendable {
     /// Calls `catalogue.change` with a request that holds these changes.
     let change: @Sendable (ChangeRequest, [ObjectChange]) async throws(CommandError) -> ChangeAnswer
-    /// Calls `catalogue.apply`.
-    let applyOne: @Sendable (ObjectChange) async throws(CommandError) -> AdminClient.Reply<ApplyAnswer>
 
     /// The time allowed for each object of a large request. After a timeout the node would go on, and the outcome would
     /// be unknown.
@@ -47,27 +40,18 @@ package struct ChangeRun: Sendable {
     /// What the changes would do. Throws if the nodes would refuse one of them.
     package func preview(_ changes: [ObjectChange]) async throws(CommandError) -> ChangeOutcome {
         var outcome = ChangeOutcome()
-        // A later object may name an earlier one, so the node holds the result so far. A node up to release 0.7.0 holds
-        // none, and gets what differs again each time.
+        // A later object may name an earlier one, so the node holds the result so far.
         var held: Int64?
-        var differing: [ObjectChange] = []
-        var start = 0
-        while start < changes.count, differing.count <= ChangeLimits.repeated {
-            let part = changes.part(from: start, changesMax: ChangeLimits.changes - differing.count)
-            let answer = try await ask(
-                differing + part, isDryRun: true, held: held, holds: part.endIndex < changes.count)
-            outcome.take(answer, part, behind: differing.count)
+        for part in changes.divided() {
+            let answer = try await ask(Array(part), isDryRun: true, held: held, holds: part.endIndex < changes.count)
+            outcome.take(answer, part)
             held = answer.held
-            differing += zip(part, outcome.objects[start...]).filter { $1.result.isChanged }.map(\.0)
-            if held != nil { differing = [] }
-            start = part.endIndex
         }
-        outcome.uncompared = changes.count - start
         return outcome
     }
 
     /// Carries the changes out: as one entry of the log, or as several if they are too many for one. Then only what
-    /// differs is sent, and nothing if the nodes refuse something of what they could compare.
+    /// differs is sent, and nothing if the nodes refuse one of them.
     ///
     /// - Parameter plan: their preview. Its risks have consent, as long as nobody else changes the catalogue.
     package func apply(_ changes: [ObjectChange], as plan: ChangeOutcome? = nil) async -> ChangeOutcome {
@@ -81,7 +65,6 @@ package struct ChangeRun: Sendable {
                 let preview = if let plan { plan } else { try await self.preview(changes) }
                 outcome = preview.unchanged
                 rest = zip(rest, preview.objects).filter { $1.result.isChanged }.map(\.0)
-                rest += changes.suffix(preview.uncompared)
             }
             let parts = rest.divided()
             if parts.count > 1 {
@@ -95,9 +78,6 @@ package struct ChangeRun: Sendable {
                 outcome.requests += 1
             }
         } catch {
-            if error.number == ErrorCode.unsupported.rawValue, outcome.requests == 0 {
-                return await applyOneByOne(changes)
-            }
             outcome.failure = error.after(outcome.changed, of: changes.count)
             // A request whose answer is lost is sent again, so a failure to reach a node says nothing of its effect.
             if isSent, changes.count > 1, error.status == .tryAgain || error.status == .unreachable {
@@ -116,28 +96,10 @@ package struct ChangeRun: Sendable {
         request.holds = holds
         request.policyIndex = policyIndex
         let answer = try await change(request, changes)
-        guard held == nil || answer.held != nil else { throw .nodeChanged }
         guard answer.objects.count == changes.count else {
             throw .bug("the answer to catalogue.change does not cover every object")
         }
         return answer
-    }
-
-    /// Applies the changes one by one, for nodes of the first release, which know no request with several objects.
-    private func applyOneByOne(_ changes: [ObjectChange]) async -> ChangeOutcome {
-        var outcome = ChangeOutcome()
-        for change in changes {
-            do throws(CommandError) {
-                guard change.verb == .apply else { throw .olderNodes("do this") }
-                let reply = try await applyOne(change)
-                outcome.objects.append(
-                    .init(result: reply.answer.object, row: reply.document.with(place: change.place)))
-            } catch {
-                outcome.failure = error.after(outcome.objects.count, of: changes.count)
-                return outcome
-            }
-        }
-        return outcome
     }
 }
 
@@ -154,25 +116,20 @@ extension ChangeRun {
                 let patience = Duration.milliseconds(Self.millisecondsOfChange * changes.count)
                 let nodes = request.isDryRun ? previewing : administration
                 return try await nodes.call(.catalogueChange, request, atLeast: patience) { told(changes, $0) }
-            },
-            applyOne: { change throws(CommandError) in
-                try await administration.reply(.catalogueApply, change.request) { told([change], $0) }
             })
     }
 }
 
 extension ChangeOutcome {
-    /// Adds a node's answer about these changes. The first `known` of the answer were compared before.
-    mutating func take(_ answer: ChangeAnswer, _ changes: ArraySlice<ObjectChange>, behind known: Int = 0) {
-        for (object, change) in zip(answer.objects.dropFirst(known), changes) {
+    /// Adds a node's answer about these changes.
+    mutating func take(_ answer: ChangeAnswer, _ changes: ArraySlice<ObjectChange>) {
+        for (object, change) in zip(answer.objects, changes) {
             let index = object.isChanged ? answer.index : nil
             let row = Document.object((object.document.members ?? []) + [.init("index", index.document)])
             objects.append(Object(result: object, row: row.with(place: change.place)))
         }
-        level = answer.level
         policyIndex = policyIndex ?? answer.policyIndex
-        let names = Set(answer.objects.prefix(known).map(\.objectName))
-        lines += answer.lines.filter { !names.contains($0.objectName) }
+        lines += answer.lines
     }
 
     /// The number of objects that have changed.
@@ -202,13 +159,6 @@ extension Document {
 }
 
 extension CommandError {
-    /// 1010: the nodes are older than this program.
-    package static func olderNodes(_ what: String) -> CommandError {
-        CommandError(
-            ErrorCode.unsupported.rawValue, "the nodes run a release that cannot \(words: what)",
-            remedy: "kho cluster status shows their versions; upgrade them first")
-    }
-
     /// The same error with what was done before it, where there was more to do.
     package func after(_ applied: Int, of count: Int) -> CommandError {
         guard count > 1, number != ErrorCode.outcomeUnknown.rawValue else { return self }

@@ -6,8 +6,7 @@ import Localization
 
 /// Says on the standard error what agreements grant, for a command that gives rights back by a code alone.
 ///
-/// It reads the catalogue after the change, which nodes of every release can answer. A failure to read is a warning:
-/// the change stands.
+/// It reads the catalogue after the change. A failure to read is a warning: the change stands.
 package struct Grants {
     let administration: Administration
 

@@ -183,7 +183,7 @@ extension [ObjectChange] {
     /// A node's refusal of a request with these changes, said of the object that it is about:
     /// `dataset.yaml:14: dataset ho-kinh-doanh: fields[2].kind: expected …`.
     func told(_ error: WireError) -> CommandError {
-        // Nodes of the first release take one object at a time, and their paths begin within it.
+        // The refusal of a whole request is about its only object too.
         let found = Self.position(in: error.path) ?? (count == 1 ? (0, error.path) : nil)
         guard let (position, rest) = found, indices.contains(position) else { return CommandError(error) }
         let change = self[position]
@@ -211,7 +211,4 @@ enum ChangeLimits {
     /// Changes, and bytes of them, that take effect as one entry of the log: every node applies it in one go.
     static let changes = Limits.catalogueChanges
     static let bytes = 1 << 20
-    /// Changes of one dry run that were compared before and are sent again, since others may name their objects. More
-    /// would leave too little space for those others.
-    static let repeated = changes / 2
 }

@@ -81,54 +81,20 @@ extension [ObjectChange] {
 }
 
 extension WholeCatalogue {
-    /// How often the catalogue is read before it counts as never at rest.
-    private static let readingsMax = 5
-
-    /// The objects of a catalogue that is at hand.
-    package init(_ catalogue: Catalogue) {
-        objects = ObjectKind.allCases.flatMap { kind in
-            catalogue.documents(of: kind).map { ObjectChange(kind: kind, document: $0) }
-        }
-    }
-
     /// Reads one version of the catalogue.
     ///
     /// - Parameter withMeta: whether `objects` have the member `meta`. A file gets of it what is withdrawn.
     package init(_ administration: Administration, withMeta: Bool = false) async throws(CommandError) {
-        var last: [ObjectChange]?
-        for _ in 0..<Self.readingsMax {
-            var held: Int64?
-            let objects = try await Self.read(administration.keepingConnection(), withMeta: withMeta, held: &held)
-            // Nodes up to release 0.7.0 hold none. Where two readings agree, no object was made between two kinds.
-            if held != nil || objects == last {
-                self.init(objects: objects)
-                return
-            }
-            last = objects
-        }
-        throw CommandError(
-            ErrorCode.unavailable.rawValue, "the catalogue kept changing while it was read",
-            remedy: "repeat the command", status: .tryAgain)
-    }
-
-    private static func read(
-        _ administration: Administration, withMeta: Bool, held: inout Int64?
-    ) async throws(CommandError) -> [ObjectChange] {
-        var objects: [ObjectChange] = []
+        let node = administration.keepingConnection()
+        var held: Int64?
+        objects = []
         for kind in ObjectKind.allCases {
-            do throws(CommandError) {
-                var request = ListRequest(kind: kind.name, meta: withMeta)
-                request.holds = kind == ObjectKind.allCases[0]
-                request.held = held
-                let list = try await administration.pages(of: request)
-                if request.holds { held = list.held }
-                objects += list.objects.map { ObjectChange(kind: kind, document: $0) }
-            } catch {
-                // Nodes of earlier releases do not know these kinds.
-                let newer: [ObjectKind] = [.issuer, .revocation, .rules, .group]
-                guard newer.contains(kind), error.number == ErrorCode.invalidRequest.rawValue else { throw error }
-            }
+            var request = ListRequest(kind: kind.name, meta: withMeta)
+            request.holds = held == nil
+            request.held = held
+            let list = try await node.pages(of: request)
+            held = list.held
+            objects += list.objects.map { ObjectChange(kind: kind, document: $0) }
         }
-        return objects
     }
 }

@@ -17,10 +17,8 @@ package struct ClientCertificates: Sendable {
     /// Joins what several nodes say: the newest certificate of each principal, and its latest connection.
     init(_ rows: [ClientCertificate] = [], unasked: [String] = []) {
         joined = Dictionary(rows.map { ("\($0.principal) \($0.role)", $0) }) { one, other in
-            // Older nodes do not say the start.
-            let key = one.start == nil || other.start == nil ? \ClientCertificate.endTime : \.startTime
             let last = other.seenTime > one.seenTime ? other : one
-            var row = (other[keyPath: key], other.seenTime) > (one[keyPath: key], one.seenTime) ? other : one
+            var row = (other.startTime, other.seenTime) > (one.startTime, one.seenTime) ? other : one
             (row.lastSeen, row.lastIssuedBy) = (last.lastSeen, last.lastIssuedBy)
             return row
         }
@@ -35,8 +33,7 @@ package struct ClientCertificates: Sendable {
 
     /// Asks the members that have reported their status.
     static func ask(_ status: ClusterStatus, _ administration: Administration) async -> ClientCertificates {
-        // Release 0.1.0 knows neither levels nor this method.
-        let nodes = status.nodes.filter { $0.identity?.knownLevel != nil && $0.endpoint != nil }
+        let nodes = status.nodes.filter { $0.answer != nil && $0.endpoint != nil }
         let answers = await administration.askAll(nodes.compactMap(\.endpoint), .nodeCertificates)
         let rows = answers.map { try? $0.get() }
         return ClientCertificates(

@@ -71,7 +71,7 @@ package struct Lockouts {
             reasons.append(.relayed(ClusterStatus.unaware(unaware)))
             awaitsNodes = true
         }
-        for node in status.nodes where node.identity?.trusts(authority) == nil {
+        for node in status.nodes where node.answer == nil {
             reasons.append(
                 "\(node.name) did not say which authorities it trusts: copy ca.crt there before its certificate")
         }
@@ -83,7 +83,6 @@ package struct Lockouts {
             case false?:
                 reasons.append("\(node.name) still uses a certificate of the old authority: copy its new files there")
                 awaitsNodes = true
-            case nil where node.identity != nil: reasons.append("\(node.name) did not say which certificate it uses")
             case true? where !status.holders.clients.unasked.contains(node.name): break
             default: reasons.append("\(node.name) does not answer: copy its new files there and start khod")
             }

@@ -1,3 +1,4 @@
+import AdminClient
 import Console
 import Core
 import KhoClient
@@ -33,6 +34,10 @@ extension CommandError {
     /// What a failed call means for who typed the command. `target` says what it was about, as a file's line or an object.
     package init(_ error: KhoError, target: Message? = nil) {
         switch error {
+        case _ where error.awaitsUpgrade:
+            self.init(
+                ErrorCode.unavailable.rawValue, "the cluster serves no client until an administrator raises its level",
+                remedy: "kho cluster upgrade", status: .unreachable)
         // Scripts know a refused handshake by this number and status, on either port.
         case let .node(error) where error.cause == .certificateRefused:
             self = .unreachable("no node answers", details: [.relayed(error.detail)], remedy: "kho context show")
@@ -63,6 +68,12 @@ extension CommandError {
 
     /// A node's error. The texts are the table's; path and detail come on the administration port only.
     package init(_ error: WireError, target: Message? = nil) {
+        guard error.code != .unsupported || error.path != AdminClient.oldReleasePath else {
+            self.init(
+                error.number, .relayed(error.detail),
+                remedy: "stop all nodes of such releases, install this one there, start them, and run kho cluster upgrade")
+            return
+        }
         let detail = Message.relayed(error.detail), located: Message = error.path.isEmpty ? detail : "\(error.path): \(detail)"
         // The table's text would blame the filter for an order or a group, which have no position, or the cluster for a disk.
         let isMisnamed: Bool = error.code == .invalidCondition && error.position == nil || error.cause == .disclosureLogUnwritable

@@ -1,5 +1,4 @@
 import AdminClient
-import Console
 import Core
 import KhoClient
 import Synchronization
@@ -17,14 +16,5 @@ final class KeptConnection: Sendable {
             made = client
             return client
         }
-    }
-}
-
-extension CommandError {
-    /// A node up to release 0.7.0 has taken over from the one that held the command's catalogue, and has ignored that.
-    static var nodeChanged: CommandError {
-        CommandError(
-            ErrorCode.unavailable.rawValue, "the node that began to answer has stopped", remedy: "repeat the command",
-            status: .tryAgain)
     }
 }

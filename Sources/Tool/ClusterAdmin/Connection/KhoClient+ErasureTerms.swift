@@ -9,7 +9,6 @@ extension KhoClient {
     package func erasureTerms(of dataset: String, withMembers: Bool) async throws(CommandError) -> ErasureTerms {
         let answer: Document
         do throws(KhoError) {
-            if let error = try await welcome().lackOfErasure { throw error }
             answer = try await steward(.erasure, ErasureQuestion(dataset: dataset, withMembers: withMembers).document)
         } catch {
             var failure: CommandError = .init(error)

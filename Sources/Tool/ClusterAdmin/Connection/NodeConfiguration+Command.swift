@@ -6,12 +6,12 @@ import Localization
 import NodeFiles
 
 extension NodeConfiguration {
-    /// Loads the file and prints its warnings. An error has its remedy.
-    package static func loadForCommand(_ path: String) throws(CommandError) -> NodeConfiguration {
+    /// Loads the file. An error has its remedy.
+    package static func loadForCommand(_ path: String, isStandalone: Bool = false) throws(CommandError)
+        -> NodeConfiguration
+    {
         do throws(ConfigurationError) {
-            let configuration = try NodeConfiguration.load(path)
-            for warning in configuration.warnings { StandardStreams.warn(.relayed(warning)) }
-            return configuration
+            return try NodeConfiguration.load(path, isStandalone: isStandalone)
         } catch {
             if let obstacle = FileAccess.obstacle(toReading: path), obstacle.code != ENOENT {
                 throw .configuration(

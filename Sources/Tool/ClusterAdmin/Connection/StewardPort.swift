@@ -32,7 +32,6 @@ package struct StewardPort: Sendable {
         told: (WireError) -> CommandError? = { _ in nil }
     ) async throws(CommandError) -> Document {
         func said(_ error: WireError) -> CommandError? {
-            if error.code == .unsupported { return .olderNodes("do this") }
             if let own = told(error) { return own }
             return error.code == .denied && isConsumer ? Self.denied(method, target: target) : nil
         }

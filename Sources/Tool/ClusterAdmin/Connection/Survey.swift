@@ -138,7 +138,7 @@ struct Survey: Sendable {
         var found: [(address: Endpoint, applied: Int64)] = []
         for case (let candidate, .success(let other)) in statuses where other.isSound && other.knowsLeader {
             guard other.identity.place?.clusterID == own.identity.place?.clusterID,
-                other.identity.newestLevel >= own.identity.newestLevel,
+                other.identity.knownLevel >= own.identity.knownLevel,
                 let replica = other.replica, replica.appliedIndex > applied, replica.fences?.fencedBy.isEmpty != false
             else { continue }
             found.append((candidate, replica.appliedIndex))

@@ -63,11 +63,7 @@ package struct AuditTrail: Sendable {
             } while request.from != nil
             part.gaps += holes(in: runs, upTo: count, request)
         } catch {
-            if case .node(let refusal) = error, refusal.code == .unsupported {
-                part.failure = "its release cannot list its acts"
-            } else {
-                part.failure = CommandError(error).headline.description
-            }
+            part.failure = CommandError(error).headline.description
         }
         return part
     }

@@ -25,7 +25,7 @@ package struct ClusterLogs {
     package func call<Request, Answer>(
         _ call: AdminCall<Request, Answer>, _ request: Request
     ) async throws(CommandError) -> Answer {
-        try await administration.call(call, request) { $0.code == .unsupported ? Self.noLog : nil }
+        try await administration.call(call, request)
     }
 
     /// Objects of the catalogue, from whichever node answers.
@@ -33,17 +33,10 @@ package struct ClusterLogs {
         try await administration.list(request)
     }
 
-    private static var noLog: CommandError {
-        CommandError(
-            ErrorCode.unsupported.rawValue, "the node that answered is too old to keep a disclosure log",
-            remedy: "kho cluster status for the nodes' versions")
-    }
-
     /// A node's failure as the command's error, and as the reason of a gap.
     static func explain(_ error: KhoError) -> (failure: CommandError, reason: String) {
         let failure = CommandError(error)
         guard case .node(let wire) = error else { return (failure, failure.headline.description) }
-        guard wire.code != .unsupported else { return (noLog, "its release keeps no disclosure log") }
         return (failure, wire.detail.isEmpty ? failure.headline.description : wire.detail)
     }
 
@@ -72,12 +65,8 @@ package struct ClusterLogs {
         -> MarkAnswer
     {
         guard node.trouble == nil, let endpoint = node.endpoint else { return MarkAnswer(isMarked: false) }
-        switch await administration.ask(endpoint, .disclosureMark, NoBody(), within: limit) {
-        case .success(let answer): return answer
-        // It keeps no log.
-        case .failure(.node(let error)): return MarkAnswer(isMarked: [.unsupported, .refused].contains(error.code))
-        case .failure: return MarkAnswer(isMarked: false)
-        }
+        let answer = await administration.ask(endpoint, .disclosureMark, NoBody(), within: limit)
+        return (try? answer.get()) ?? MarkAnswer(isMarked: false)
     }
 
     /// A restored cluster has lost its members, and their marks since the backup. Nothing tells them from nodes that

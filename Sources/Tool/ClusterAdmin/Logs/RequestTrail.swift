@@ -56,9 +56,6 @@ package struct RequestTrail: Sendable {
             } while request.from != nil
         } catch {
             part.failure = CommandError(error).headline.description
-            if case .node(let refusal) = error, refusal.code == .unsupported {
-                part.failure = "its release cannot list its requests"
-            }
         }
         return part
     }

@@ -97,7 +97,7 @@ package struct Formation {
             return (voter, true)
         }
         var request = AddMemberRequest(
-            name: node.name, peer: node.peer, admin: node.admin, client: node.client, incarnation: node.incarnation, knownLevel: node.newestLevel)
+            name: node.name, peer: node.peer, admin: node.admin, client: node.client, incarnation: node.incarnation, knownLevel: node.knownLevel)
         request.areRightsReviewed = areRightsReviewed
         let answer = try await administration.call(.memberAdd, request, target: .verbatim(node.name)) { error in
             guard error.code == .refused, error.path == "rightsReviewed" else { return nil }
@@ -149,8 +149,7 @@ package struct Formation {
     /// Raises a cluster without datasets to the newest level that these nodes know. One that is in use keeps its way back to the release before. The
     /// cluster's level then.
     package func raiseLevel(for nodes: [IdentifiedNode]) async throws(CommandError) -> Int64 {
-        let newest = nodes.map(\.newestLevel).min() ?? 0
-        // Release 0.1.0 has level 0, and does not say so.
+        let newest = nodes.map(\.knownLevel).min() ?? 0
         let level = try await administration.call(.nodeStatus).identity.level ?? 0
         guard newest > level else { return level }
         guard try await administration.list(ListRequest(kind: "dataset")).isEmpty else {

@@ -11,7 +11,7 @@ package struct FormerMembers {
     /// What is at a member's administration address.
     enum Finding: Equatable, Sendable {
         case answered(NodePosition)
-        /// A node with a certificate of this cluster that does not say more, as releases up to 0.3.0.
+        /// A node with a certificate of this cluster that does not say more.
         case running
         /// A server that does not accept this node's certificate, or the reverse, as when one has expired.
         case untrusted(String)

@@ -24,11 +24,7 @@ package struct NodeRewriting {
 
     /// Orders a rewrite. The node carries it out even if the command ends.
     package mutating func order(_ name: String, at node: Administration) async throws(CommandError) {
-        let answer: RewriteAnswer = try await node.call(.nodeRewrite, NoBody(), target: .verbatim(name)) { error in
-            guard error.code == .unsupported else { return nil }
-            return .checkFailed(
-                "\(name) runs an older release, which cannot rewrite its state", remedy: "kho cluster status")
-        }
+        let answer: RewriteAnswer = try await node.call(.nodeRewrite, NoBody(), target: .verbatim(name))
         orders.append(Order(node: node, answer: answer))
     }
 

@@ -42,6 +42,7 @@ package struct RollingRestart {
     private func round(_ names: [String]) async throws -> [Row] {
         let begin = ContinuousClock.now
         var status = try await whole(until: administration.end(), naming: names)
+        try status.checkLevelStaysServed()
         // Another command may have waited for the same voter. It goes first, and the next status shows that.
         try await Task.sleep(for: min(.now - begin, .seconds(1)))
         var left = names.isEmpty ? status.nodes.map(\.name) : names

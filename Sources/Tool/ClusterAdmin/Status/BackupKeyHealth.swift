@@ -14,10 +14,7 @@ struct BackupKeyHealth {
         let files: [(name: String, keys: [String])] = nodes.compactMap { node in
             node.backups.fingerprints.map { (node.name, $0) }
         }
-        guard let own = backups.fingerprints else {
-            guard files.contains(where: { $0.keys.count > 1 }) else { return nil }
-            return "\(name) runs an older release and cannot read a rotated key file: upgrade it"
-        }
+        guard let own = backups.fingerprints else { return nil }
         for other in files {
             guard let key = other.keys.first(where: { !own.contains($0) }) else { continue }
             // A plain copy could overwrite a key that only this node has.

@@ -36,7 +36,7 @@ extension ClusterStatus {
                 .init("APPLIED", "appliedIndex", .count), .init("LAG", "lag", .count), .init("SYNC p99", "syncMilliseconds99", .milliseconds),
                 .init("DATA", "dataBytes", .bytes),
             ] + loadColumns(isWatched: before != nil) + [.init("ALARMS", "alarmText", .words)],
-            heading: "Cluster \(clusterName)  \(clusterID.prefix(4))…  \(size)  \(tolerance)\(full)" + (levelText.map { "  \($0)" } ?? "") + objection + refused,
+            heading: "Cluster \(clusterName)  \(clusterID.prefix(4))…  \(size)  \(tolerance)\(full)  \(levelText)" + objection + refused,
             emphasis: Self.emphasis)
     }
 
@@ -76,7 +76,7 @@ extension ClusterStatus {
         ]
         let bytes = replica.map { $0.dataBytes + $0.logBytes } ?? 0
         members += [
-            .init("knownLevel", .int(answer.identity.newestLevel)),
+            .init("knownLevel", .int(answer.identity.knownLevel)),
             .init("lag", node.name == leader?.name ? .null : .int(lag(of: node))),
             .init("syncMilliseconds99", replica?.syncMicroseconds99.map { .double(Double($0) / 1_000) } ?? .null),
             .init("dataBytes", .int(bytes)), .init("alarms", alarms.document),

@@ -8,15 +8,12 @@ extension ClusterStatus {
 
     /// The node that knows of the newest backup, and that backup's age in seconds.
     var newestBackup: (name: String, age: Int64)? {
-        let ages = nodes.compactMap { node in node.replica?.backups?.ageSeconds.map { (name: node.name, age: $0) } }
+        let ages = nodes.compactMap { node in node.replica?.backups.ageSeconds.map { (name: node.name, age: $0) } }
         return ages.min { $0.age < $1.age }
     }
 
-    /// A node whose release says nothing of backups.
-    var nodeSilentOnBackups: Node? { nodes.first { $0.replica != nil && $0.replica?.backups == nil } }
-
     var backupKeyWarnings: [String] {
-        BackupKeyHealth(nodes.compactMap { node in node.replica?.backups.map { (node.name, $0) } }).warnings
+        BackupKeyHealth(nodes.compactMap { node in node.replica.map { (node.name, $0.backups) } }).warnings
     }
 
     /// The age of the newest stored backup's data, by the clock of the node that made it. Fails if there are records
@@ -31,7 +28,7 @@ extension ClusterStatus {
             return Check(name: "backup", holds: !fails, warns: !fails && (warns || !keys.isEmpty), finding: findings)
         }
         // An archive needs a backup beside its pieces, and a backup slows a query node's clients.
-        let able = nodes.filter { $0.replica?.backups?.hasKey == true }
+        let able = nodes.filter { $0.replica?.backups.hasKey == true }
         let storage = able.filter { !$0.servesClients }
         let keyed = storage.first(where: { $0.replica?.archive != nil }) ?? storage.first ?? able.first
         if let newest = newestBackup {
@@ -42,9 +39,6 @@ extension ClusterStatus {
             return check(warns: true, "the newest is \(age) old: kho node backup \(keyed?.name ?? newest.name) FILE")
         }
         if all.contains(where: \.isWaived) { return check(warns: false, "none is needed: [backup] required = false") }
-        if let older = nodeSilentOnBackups {
-            return check(warns: false, "unknown: \(older.name) runs an older release")
-        }
         guard let keyed else {
             return check(warns: true, "no node that answers has a backup key: kho node backup-key --help")
         }

@@ -24,16 +24,14 @@ extension ClusterStatus {
         return status
     }
 
-    /// The median of the nodes' clocks, in milliseconds since 1970. Older nodes say only the time of their log.
+    /// The median of the nodes' clocks, in milliseconds since 1970.
     package var clusterTime: Int64 {
         let clocks = nodes.compactMap { $0.identity?.time }.sorted()
-        return clocks.isEmpty ? newestReplica?.logTime ?? WallClock.now() : clocks[clocks.count / 2]
+        return clocks.isEmpty ? WallClock.now() : clocks[clocks.count / 2]
     }
 
-    /// Whether the nodes' clocks can be within this time. The log's time, which older nodes say, may lag by any amount.
-    package func mayBeValid(from start: Int64, until end: Int64) -> Bool {
-        clusterTime < end && (start <= clusterTime || nodes.allSatisfy { $0.identity?.time == nil })
-    }
+    /// Whether the nodes' clocks are within this time.
+    package func isValid(from start: Int64, until end: Int64) -> Bool { start <= clusterTime && clusterTime < end }
 
     /// Whole days by the nodes' clocks; below 0 once the time has passed.
     package func days(until end: Int64) -> Int64 { CertificateInfo.days(until: end, from: clusterTime) }

@@ -12,7 +12,7 @@ extension ClusterStatus {
 
     /// The check of the clocks; nil while they agree.
     var clocks: Check? {
-        let told = nodes.compactMap { node in node.identity?.time.map { (node: node, seconds: $0 / 1_000) } }
+        let told = nodes.compactMap { node in node.identity.map { (node: node, seconds: $0.time / 1_000) } }
         guard !told.isEmpty else { return nil }
         // This machine's clock decides between two halves.
         let here: Int64 = WallClock.now() / 1_000

@@ -16,7 +16,7 @@ extension ClusterStatus {
     func takesPart(_ node: Node) -> Bool {
         guard let number = (leader ?? silentLeader)?.member.node else { return false }
         guard let follower = follower(node) else { return node.member.node == number || node.replica?.leader == number }
-        return follower.isActive && follower.isDeaf != true
+        return follower.isActive && !follower.isDeaf
     }
 
     /// Whether the node takes part, and its disk does not hang.

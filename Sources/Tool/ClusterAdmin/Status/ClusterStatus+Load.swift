@@ -7,7 +7,7 @@ extension ClusterStatus {
     /// The percentage of its state's limit, or of its disk, from which a node counts as nearly full.
     static let fullPercent = 80
 
-    /// How full the state and the disk of a node are, from 0 to 1; nil if it does not say.
+    /// How full the state and the disk of a node are, from 0 to 1; nil if that is not known.
     private func shares(of node: Node) -> (state: Double?, disk: Double?) {
         guard let space = node.replica?.space else { return (nil, nil) }
         func share(_ used: Int64?, of all: Int64?) -> Double? {

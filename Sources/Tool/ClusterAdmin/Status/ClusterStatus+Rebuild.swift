@@ -19,7 +19,7 @@ extension ClusterStatus {
                 remedy: "keep the data directories, and go back to a backup with kho node restore")
         }
         guard node.answer?.damage == nil else { return }
-        if let obstacle = node.replica?.space?.obstacle(toRebuilding: name) {
+        if let obstacle = node.replica?.space.obstacle(toRebuilding: name) {
             throw CommandError(
                 ErrorCode.refused.rawValue, .relayed(obstacle),
                 remedy: "free disk space (df -h shows it), then repeat the command")

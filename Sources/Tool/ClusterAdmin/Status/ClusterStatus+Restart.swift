@@ -79,18 +79,11 @@ extension ClusterStatus {
         if case .failure(.node(let wire)) = answer, wire.path == RestartRequest.startCheckPath {
             return ("\(node.name): \(wire.detail)", .cannotStart)
         }
-        // Release 0.3.0 agrees without checking its files.
-        if node.identity?.version == "0.3.0", let fault = node.identity?.certificateFault {
-            return ("\(node.name) does not use its new files: \(fault)", .cannotStart)
-        }
         guard case .failure(let error) = answer else { return nil }
         var cause = Cause.silent
         if case .node(let wire) = error {
             // A node that starts or stops answers too, but only that it cannot serve.
             if ![.unavailable, .sessionEnded].contains(wire.errorClass) { cause = .needsRestartByHand }
-            if wire.code == .unsupported {
-                return ("\(node.name): khod \(node.identity?.version ?? "?") does not know this command", cause)
-            }
             if !wire.detail.isEmpty { return ("\(node.name): \(wire.detail)", cause) }
         }
         return ("\(node.name): \(node.trouble ?? CommandError(error).headline.description)", cause)

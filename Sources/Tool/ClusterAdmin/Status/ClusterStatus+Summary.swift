@@ -34,13 +34,15 @@ extension ClusterStatus {
 
     /// Whether clients are answered.
     var serving: Summary {
-        if let failed = [quorum, oneCluster].first(where: { !$0.holds }) { return Summary(.no, [failed.finding]) }
+        if let failed = [quorum, oneCluster, upgrade].first(where: { !$0.holds }) {
+            return Summary(.no, [failed.finding])
+        }
         if let closed { return Summary(.no, [closed.headline.description]) }
         guard clients.holds, !clients.warns else { return Summary(.no, [clients.finding]) }
         guard space.holds else { return Summary(.warn, [space.finding]) }
         let queries = nodes.filter(canServe)
         // Such a node refuses all reads of personal data.
-        if let log = disclosures, !log.holds, queries.contains(where: { $0.replica?.disclosures?.trouble != nil }) {
+        if let log = disclosures, !log.holds, queries.contains(where: { $0.replica?.disclosures.trouble != nil }) {
             return Summary(.warn, [log.finding])
         }
         let spares = min(workingVoters - majority, queries.count - 1)
@@ -64,7 +66,6 @@ extension ClusterStatus {
         let archived = archiveHealth.restoration
         if let archived, !archived.holds { return Summary(.no, [archived.finding]) }
         guard newestBackup != nil || archiveHealth.hasBackup else {
-            guard nodeSilentOnBackups == nil else { return Summary(.warn, [backup.finding]) }
             return Summary(.no, ["no node that answers knows of a backup"])
         }
         var reasons = Array(backupKeyWarnings.prefix(1))
@@ -78,9 +79,6 @@ extension ClusterStatus {
     }
 
     private var accountableAsTold: Summary {
-        guard Self.logsDisclosures(at: level) else {
-            return Summary(.no, ["reads of personal data are not logged: the log begins with kho cluster upgrade"])
-        }
         if let log = disclosures, !log.holds { return Summary(.no, [log.finding]) }
         if let node = nodes.first(where: { $0.answer?.alarms.contains("AUDIT") == true }) {
             return Summary(.no, ["\(node.name) has the alarm AUDIT: its audit file may lack actions"])
@@ -92,7 +90,7 @@ extension ClusterStatus {
         var reasons = ["reads of personal data are logged"]
         if let day = erasureHealth.lastDay {
             reasons.append("erased records stay on the nodes until \(day.text)")
-            if nodes.contains(where: { $0.replica?.rewrite?.storesChanges == true }) {
+            if nodes.contains(where: { $0.replica?.rewrite.storesChanges == true }) {
                 reasons.append("stored changes keep their keys longer")
             }
         }

@@ -2,22 +2,11 @@ import AdminWire
 import KhoClient
 
 extension NodeDescription {
-    /// Whether the node trusts the authority; nil if it does not say. Release 0.3.0 says only when its newest authority
-    /// begins, and how many it has.
-    func trusts(_ authority: Authority) -> Bool? {
-        if let trusted { return trusted.contains { $0.fingerprint == authority.fingerprint } }
-        return authorityStart.map { authority.start == $0 || authority.start < $0 && authorities != 1 }
-    }
+    /// Whether the node trusts the authority.
+    func trusts(_ authority: Authority) -> Bool { trusted.contains { $0.fingerprint == authority.fingerprint } }
 
-    /// Whether its certificate is of the newest authority; nil if the node does not say. No certificate begins before
-    /// its authority.
-    func isIssued(by newest: Authority) -> Bool? {
-        guard trusted == nil else { return issuedBy == newest.fingerprint }
-        return certificateStart.map { $0 >= newest.start && trusts(newest) == true }
-    }
-
-    /// How many authorities it trusts; 0 if it does not say.
-    fileprivate var authorityCount: Int { trusted?.count ?? Int(authorities ?? 0) }
+    /// Whether its certificate is of this authority.
+    func isIssued(by authority: Authority) -> Bool { issuedBy == authority.fingerprint }
 }
 
 /// Which authorities the nodes and the caller trust.
@@ -51,7 +40,7 @@ extension ClusterStatus {
             let subject = Self.subject(behind, "has", "have")
             return ("\(subject) a certificate of the old authority; when all clients have ca.crt: kho cert renew", true)
         }
-        let counts = nodes.map { $0.identity?.authorityCount ?? 0 }
+        let counts = nodes.map { $0.identity?.trusted.count ?? 0 }
         let both = zip(nodes, counts).filter { $0.1 > 1 }.map(\.0)
         guard !both.isEmpty else {
             guard counts.contains(1), callersAuthorities.contains(where: { $0 != newest }) else { return nil }

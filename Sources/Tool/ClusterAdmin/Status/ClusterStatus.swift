@@ -1,3 +1,4 @@
+import AdminClient
 import AdminWire
 import Configuration
 import Console
@@ -115,6 +116,7 @@ package struct ClusterStatus: Sendable {
             case .success: reasons.append("\(endpoint): a node that belongs to no cluster yet")
             case let .failure(.node(error)) where error.errorClass == .denied || error.errorClass == .unauthenticated: return CommandError(error)
             case let .failure(.node(error)) where error.code == .unknownOpcode: return CommandError(error).at("\(endpoint)")
+            case let .failure(.node(error)) where error.path == AdminClient.oldReleasePath: return CommandError(error)
             case let .failure(.identity(text)): return CommandError(.identity(text))
             case let .failure(.unreachable(texts)): reasons += texts
             case let .failure(error): reasons.append("\(endpoint): \(CommandError(error).headline)")
@@ -154,8 +156,7 @@ package struct ClusterStatus: Sendable {
     var newestLog: Node? {
         func end(_ node: Node) -> (term: Int64, index: Int64) {
             guard let replica = node.replica else { return (0, 0) }
-            // Release 0.1.0 does not say the term.
-            return (replica.lastTerm ?? 0, replica.lastIndex)
+            return (replica.lastTerm, replica.lastIndex)
         }
         return nodes.filter { $0.answer != nil }.max { end($0) < end($1) }
     }

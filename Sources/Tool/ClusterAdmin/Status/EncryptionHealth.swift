@@ -3,18 +3,14 @@ import Volumes
 
 /// The row `encryption` of `kho cluster health`. It fails only for a node whose configuration requires encryption.
 struct EncryptionHealth {
-    /// The members that answer. A node of an older release has no status.
-    let members: [(name: String, status: EncryptionStatus?)]
+    /// The members that answer.
+    let members: [(name: String, status: EncryptionStatus)]
     /// The names of the others.
     var silent: [String] = []
 
     var check: ClusterStatus.Check {
         var (failures, warnings, notes): ([String], [String], [String]) = ([], [], [])
         for (name, status) in members {
-            guard let status else {
-                notes.append("unknown: \(name) runs an older release")
-                continue
-            }
             let findings: [String] = Self.findings(of: name, status)
             guard !findings.isEmpty else { continue }
             switch status.setting.flatMap(EncryptionPolicy.init) {
@@ -24,7 +20,7 @@ struct EncryptionHealth {
             case nil: warnings += findings
             }
         }
-        let isUnseen = members.contains { $0.status?.places.contains { $0.protection == "unknown" } == true }
+        let isUnseen = members.contains { $0.status.places.contains { $0.protection == "unknown" } }
         if !warnings.isEmpty {
             warnings.append(
                 isUnseen

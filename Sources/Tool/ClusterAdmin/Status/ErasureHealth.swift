@@ -7,8 +7,7 @@ import Records
 struct ErasureHealth {
     struct Member {
         var name: String
-        var answers: Bool = true
-        /// Nil if it does not answer, or runs an older release.
+        /// Nil if it does not answer.
         var rewrite: RewriteStatus?
     }
 
@@ -16,7 +15,7 @@ struct ErasureHealth {
     /// This machine's clock.
     let now: Int64
 
-    /// Nil if no member that answers knows of rewrites.
+    /// Nil if no member answers.
     var check: ClusterStatus.Check? {
         guard members.contains(where: { $0.rewrite != nil }) else { return nil }
         var (notes, warnings): ([String], [String]) = (summary, members.flatMap(Self.warnings))
@@ -56,9 +55,7 @@ struct ErasureHealth {
 
     private static func warnings(of member: Member) -> [String] {
         let name: String = member.name
-        guard let status = member.rewrite else {
-            return [member.answers ? "unknown: \(name) runs an older release" : "unknown: \(name) does not answer"]
-        }
+        guard let status = member.rewrite else { return ["unknown: \(name) does not answer"] }
         var warnings: [String] = []
         if status.days == 0 {
             warnings.append("\(name) keeps deleted records (rewrite_days = 0): kho node rewrite \(name)")
@@ -94,7 +91,7 @@ extension ClusterStatus {
 
     var erasureHealth: ErasureHealth {
         ErasureHealth(
-            members: nodes.map { .init(name: $0.name, answers: $0.replica != nil, rewrite: $0.replica?.rewrite) },
+            members: nodes.map { .init(name: $0.name, rewrite: $0.replica?.rewrite) },
             now: WallClock.now())
     }
 }

@@ -15,7 +15,7 @@ package struct LiveView {
 
     private var before: ClusterStatus?
     /// What each member said when it last answered, by its number.
-    private var answered: [Int64: (starts: Int64?, alarms: [String])] = [:]
+    private var answered: [Int64: (starts: Int64, alarms: [String])] = [:]
     private var events: [(time: String, text: Message)] = []
 
     package init() {}
@@ -60,9 +60,8 @@ package struct LiveView {
     /// What a query node has answered since the status before.
     private func load(of node: ClusterStatus.Node, in status: ClusterStatus) -> [Document.Member] {
         guard let before else { return [] }
-        let requests = status.rate(of: { $0.reads + $0.writes + ($0.errors ?? 0) }, node, since: before)
-        let errors =
-            node.replica?.requests?.errors == nil ? nil : status.rate(of: { $0.errors ?? 0 }, node, since: before)
+        let requests = status.rate(of: { $0.reads + $0.writes + $0.errors }, node, since: before)
+        let errors = status.rate(of: \.errors, node, since: before)
         let old = before.nodes.first { $0.member.node == node.member.node }?.replica?.requests?.latencies ?? []
         let counts = requests == nil ? [] : zip(node.replica?.requests?.latencies ?? [], old).map { $0 - $1 }
         return [

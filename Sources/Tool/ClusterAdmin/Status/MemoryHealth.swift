@@ -11,7 +11,7 @@ extension ClusterStatus {
             guard let replica = node.replica, let minutes = replica.coldMinutes, minutes >= Self.coldMinutesMax else {
                 return nil
             }
-            let size: String = ByteSize.text(Int(replica.space?.stateBytes ?? replica.dataBytes))
+            let size: String = ByteSize.text(Int(replica.space.stateBytes))
             return "\(node.name) has been reading its state from the disk for \(minutes) minutes: "
                 + "check that it has memory for \(size)"
         }

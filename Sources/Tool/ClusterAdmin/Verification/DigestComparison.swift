@@ -21,8 +21,7 @@ package struct DigestComparison: Sendable {
     /// Begins a comparison of these nodes.
     package init(nodes: [String]) { self.nodes = nodes }
 
-    /// Takes a node's answer to `cluster.figures`: what it is now, and what it was at its last marks, which are the same indexes on all nodes. (A node of a version before
-    /// them tells none.)
+    /// Takes a node's answer to `cluster.figures`: what it is now, and what it was at its last marks, which are the same indexes on all nodes.
     package mutating func take(_ answer: NodeDigests, from node: String) {
         for mark in answer.marks ?? [] { marks[node, default: [:]][mark.appliedIndex] = mark }
         answers[node, default: [:]][answer.now.appliedIndex] = answer.now
@@ -59,8 +58,7 @@ package struct DigestComparison: Sendable {
         return common.max()
     }
 
-    /// The nodes, grouped by the digest of their whole state at that index; the largest group first. Nodes of releases
-    /// that send none are left out.
+    /// The nodes, grouped by the digest of their whole state at that index; the largest group first.
     var groups: [[String]] {
         guard let index = commonIndex else { return [] }
         let answers = isMark ? marks : answers

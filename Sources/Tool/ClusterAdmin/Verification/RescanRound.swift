@@ -55,7 +55,7 @@ package struct RescanRound: Sendable {
     func contents() -> (Digests.Dataset) -> String? {
         let read = Dictionary(grouping: nodes.flatMap { answers[$0]?.result?.datasets ?? [] }, by: \.code)
         return { dataset in
-            read[dataset.code]?.filter { $0.isSound && $0.digest == dataset.digest }.compactMap(\.content).first
+            read[dataset.code]?.first { $0.isSound && $0.digest == dataset.digest }?.content
         }
     }
 

@@ -2,7 +2,7 @@ import Core
 import Glibc
 
 extension FileAccess {
-    /// As `replace`, under a temporary name of its own: earlier releases and some file systems know no `ChangeLock`.
+    /// As `replace`, under a temporary name of its own: some file systems know no `ChangeLock`.
     static func replaceShared(_ path: String, _ bytes: [UInt8], mode: mode_t) throws(FileError) {
         let staged: StagedFile = StagedFile(path, part: "\(path).\(SystemRandom.uint64())")
         defer { staged.discard() }

@@ -24,7 +24,8 @@ package enum ObjectFile {
     private static let datasetKinds = DatasetKind.allCases.map(\.rawValue)
     private static let kinds = ObjectKind.allCases.map(\.name) + datasetKinds
 
-    /// Reads a file; `-` is the standard input. JSON if it begins as JSON does, YAML otherwise.
+    /// Reads a file; `-` is the standard input. A file named as JSON is read as that, and any other as YAML, which
+    /// includes a single JSON value.
     package static func read(_ path: String) throws(CommandError) -> [WrittenObject] {
         let bytes: [UInt8]
         let name: String
@@ -62,28 +63,21 @@ package enum ObjectFile {
         guard bytes.count <= InputLimits.fileBytes else {
             throw InputError(file: file, "the file has more than \(ByteSize.text(InputLimits.fileBytes))")
         }
-        let bytes = Self.text(bytes)
+        let text: [UInt8]
+        do throws(FileRefusal) { text = try TextBlocks.text(of: bytes) } catch {
+            throw InputError(file: file, line: error.line, error.message)
+        }
         var objects: [WrittenObject] = []
-        if isJSON(bytes) {
-            var reader = JSONReader(bytes, file: file)
+        if [".json", ".jsonl", ".ndjson"].contains(where: file.lowercased().hasSuffix) {
+            var reader = JSONReader(text, file: file)
             for (line, value) in try reader.sequence() { objects.append(try object(value, file: file, line: line)) }
         } else {
-            for part in try YAMLReader.documents(bytes, file: file) where part.document != .null {
+            for part in try YAMLReader.documents(text, file: file) where part.document != .null {
                 objects.append(try object(part.document, file: file, line: part.line))
             }
         }
         guard !objects.isEmpty else { throw InputError(file: file, "the file contains no objects") }
         return objects
-    }
-
-    /// The text in UTF-8 without a byte order mark, whatever an editor has made of it.
-    private static func text(_ bytes: [UInt8]) -> [UInt8] {
-        guard let found = TextEncoding.certain(bytes) else { return bytes }
-        var text: [UInt8] = []
-        var decoder = TextDecoder(found.encoding)
-        bytes.withUnsafeBytes { decoder.decode(UnsafeRawBufferPointer(rebasing: $0[found.markBytes...]), into: &text) }
-        decoder.finish(into: &text)
-        return text
     }
 
     /// With all texts in Unicode normalisation form C: Macs and some keyboards write accents apart from their letters.
@@ -95,14 +89,6 @@ package enum ObjectFile {
         case let .object(members): .object(members.map { .init(composed($0.name), Self.composed($0.value)) })
         default: document
         }
-    }
-
-    /// Whether the text begins with a list or an object whose first name is in quotation marks: `{kind: agency}` is YAML.
-    private static func isJSON(_ bytes: [UInt8]) -> Bool {
-        let signs = bytes.lazy.filter { $0 != 0x20 && $0 != 0x0A && $0 != 0x0D && $0 != 0x09 && $0 < 0x80 }
-        guard let first = signs.first, first == UInt8(ascii: "{") || first == UInt8(ascii: "[") else { return false }
-        let next = signs.first { $0 != UInt8(ascii: "{") && $0 != UInt8(ascii: "[") }
-        return next.map { "\"]}".utf8.contains($0) } ?? true
     }
 
     private static func object(_ document: Document, file: String, line: Int) throws(InputError) -> WrittenObject {

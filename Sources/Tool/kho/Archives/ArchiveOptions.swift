@@ -72,13 +72,10 @@ extension ArchivePlace {
 
 /// `--backup-key`, where the folder of `kho start` has a default for it.
 struct BackupKeyOption: ParsableArguments {
-    @Option(help: ArgumentHelp("Key file of the backups.", valueName: "file"), completion: .file())
-    var backupKey: String?
-    @OptionGroup var former: FormerKeyOption
-
-    var path: String? { backupKey ?? former.key }
-
-    func validate() throws { try former.check(against: backupKey, of: "--backup-key") }
+    @Option(
+        name: .customLong("backup-key"), help: ArgumentHelp("Key file of the backups.", valueName: "file"),
+        completion: .file())
+    var path: String?
 }
 
 /// `--cluster-id`

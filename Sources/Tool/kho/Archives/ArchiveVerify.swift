@@ -51,7 +51,7 @@ extension ArchiveCommand {
                     "\(config) has no table [archive]", remedy: "kho archive verify --help")
             }
             var archive: ArchiveOptions = archive
-            archive.key.backupKey = archive.key.path ?? node?.backupKey
+            archive.key.path = archive.key.path ?? node?.backupKey
             let place = try archive.place(directory ?? node?.archive?.folder)
             let key: BackupKey = try NodeCommand.SealedFile.key(at: place.key)
             var own: LocalDrill?

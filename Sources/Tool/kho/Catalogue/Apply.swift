@@ -91,7 +91,7 @@ struct ApplyOptions: ParsableArguments {
     }
 
     /// Is refused where applying would be. Only the files' syntax is checked where no cluster is configured, as in the
-    /// checks of a repository, and where the nodes can apply files but not compare them.
+    /// checks of a repository.
     private func preview(_ changes: [ObjectChange], _ cluster: ClusterOptions, _ output: OutputOptions) async throws {
         let settings = try cluster.settings()
         let administration: Administration
@@ -100,14 +100,12 @@ struct ApplyOptions: ParsableArguments {
             administration = try cluster.administration()
             outcome = try await ChangeRun(administration).preview(changes)
         } catch {
-            let isOlder = error.number == ErrorCode.unsupported.rawValue
-            guard isOlder || settings.adminEndpoints == nil && settings.endpoints == nil else { throw error }
-            let reason = isOlder ? CommandError.olderNodes("compare files with their catalogue").message : error.headline
-            StandardStreams.doubt("only the syntax of the files was checked: \(reason)")
+            guard settings.adminEndpoints == nil && settings.endpoints == nil else { throw error }
+            StandardStreams.doubt("only the syntax of the files was checked: \(error.headline)")
             return output.print(Self.unapplied(changes))
         }
         output.print(outcome, isDryRun: true)
-        outcome.tellRisks(of: changes)
+        outcome.tellRisks()
         await ExampleSharing.warnOfAgreement(keptBy: changes, administration)
     }
 

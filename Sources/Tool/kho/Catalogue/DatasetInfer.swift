@@ -27,15 +27,11 @@ struct DatasetInfer: ParsableCommand {
     var owner: String?
     @Option(help: ArgumentHelp("Column of the key, or several with commas between them.", valueName: "columns"))
     var keyColumns: String?
-    @OptionGroup var former: FormerKeyOption
     @OptionGroup var reading: ReadingArguments
     @Option(help: ArgumentHelp("File format, if it should not be detected from the content.", visibility: .hidden))
     var format: FileFormat?
 
-    var key: String? { keyColumns ?? former.key }
-
     mutating func validate() throws {
-        try former.check(against: keyColumns, of: "--key-columns")
         guard !reading.exact else { throw ValidationError("--exact turns detection off: leave it out") }
         for (name, text) in [("code", code), ("owner", owner)] {
             guard let text else { continue }
@@ -50,7 +46,7 @@ struct DatasetInfer: ParsableCommand {
     func run() throws {
         var options = reading.options
         options.format = format
-        if let key { options.keyColumns = key.split(separator: ",").map(String.init) }
+        if let keyColumns { options.keyColumns = keyColumns.split(separator: ",").map(String.init) }
         let proposal: DatasetProposal
         do throws(FileRefusal) {
             let input =
@@ -83,7 +79,7 @@ struct DatasetInfer: ParsableCommand {
     private func tell(_ proposal: DatasetProposal) {
         for warning in proposal.warnings { StandardStreams.warn(.relayed(warning)) }
         for doubt in proposal.doubts { StandardStreams.warn("the import will read \(Message.relayed(doubt))") }
-        if key != nil, proposal.rejected.contains(where: { $0.rule == .duplicateKey }) {
+        if keyColumns != nil, proposal.rejected.contains(where: { $0.rule == .duplicateKey }) {
             StandardStreams.warn(
                 "the key is not unique: add a column of codes, or choose other columns with --key-columns")
         }

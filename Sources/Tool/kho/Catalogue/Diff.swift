@@ -24,17 +24,10 @@ struct DiffCommand: AsyncParsableCommand {
     func run() async throws {
         let changes = try await files.changes(for: cluster)
         let administration = try cluster.administration()
-        var outcome: ChangeOutcome
-        do throws(CommandError) {
-            outcome = try await ChangeRun(administration).preview(changes)
-        } catch {
-            guard error.number == ErrorCode.unsupported.rawValue else { throw error }
-            throw CommandError.olderNodes("compare files with their catalogue")
-        }
+        var outcome = try await ChangeRun(administration).preview(changes)
         if all { outcome.lines += try await WholeCatalogue(administration).lines(notNamedBy: changes) }
         // Last, or a long table would scroll it away.
-        defer { outcome.tellUncompared() }
-        defer { outcome.tellRisks(of: changes) }
+        defer { outcome.tellRisks() }
         // Without a difference a timer sends no mail.
         if outcome.differs {
             for text in outcome.warningsBesideLines { StandardStreams.warn(.relayed(text)) }

@@ -14,7 +14,6 @@ struct IndexCommand: ParsableCommand {
 
     /// A node's refusal with its remedy.
     static func told(_ refusal: WireError) -> CommandError? {
-        if refusal.code == .unsupported { return .olderNodes("use indexes") }
         guard refusal.code == .notFound else { return nil }
         var error = CommandError(refusal)
         error.remedy = refusal.path == "dataset" ? "kho dataset list" : "kho principal list"
@@ -71,7 +70,7 @@ struct IndexCommand: ParsableCommand {
             }
             for finding in indexes.flatMap(\.findings) { StandardStreams.warn(.relayed(finding)) }
             guard indexes.contains(where: { $0.state == .building }) else { return }
-            for node in status.nodes where node.answer?.replica?.indexes?.waitsForReader == true {
+            for node in status.nodes where node.answer?.replica?.indexes.waitsForReader == true {
                 StandardStreams.note("building waits for a backup, a verification or a snapshot on \(node.name)")
             }
             for name in status.lowOnSpace {

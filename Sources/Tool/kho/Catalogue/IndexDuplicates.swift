@@ -44,7 +44,7 @@ extension IndexCommand {
             }
             if columns.contains(where: { $0.folding == .one }) {
                 StandardStreams.doubt(
-                    "fold() ignores only ASCII punctuation here; repeat this at level 4, when the indexes are rebuilt")
+                    "fold() ignores only ASCII punctuation here; repeat this when the indexes are rebuilt")
             }
             output.print(Self.report(groups, dataset: dataset.code))
             guard !groups.isEmpty else { return }

@@ -61,8 +61,7 @@ extension IndexCommand {
             return notes
         }
 
-        /// Why the query would be refused, with the remedy; nil if it would be answered. Nodes of release 0.4.0
-        /// refuse every order that lacks an index.
+        /// Why the query would be refused, with the remedy; nil if it would be answered.
         static func refusal(_ answer: IndexExplanation, principal: String) -> CommandError? {
             guard let reason = answer.refusal else { return nil }
             var error = CommandError.checkFailed("this question would be refused", details: [.relayed(reason)])

@@ -135,9 +135,8 @@ extension ChangeRun {
         let changes = try codes.map { code throws(CommandError) in try ObjectChange.named(code, kind, .delete) }
         if !isConfirmed, !isDryRun {
             // Refused before somebody is asked, who also sees what goes with the object.
-            let outcome = try await plan(changes)
+            let outcome = try await preview(changes)
             for line in outcome.lines.map(\.detail) where !line.isEmpty { StandardStreams.warn(.relayed(line)) }
-            outcome.tellDeletionIsForgotten()
             let article = kind == .rules ? "the" : [.principal, .dataset, .group].contains(kind) ? "a" : "an"
             try Confirmation.ask(
                 codes.count == 1 ? "delete \(words: kind.name) \(codes[0])" : "delete \(codes.count) agreements",
@@ -145,8 +144,7 @@ extension ChangeRun {
                 remedy: "--yes to delete it, or --dry-run to see whether it can be deleted",
                 refusal: "nothing was deleted")
         }
-        let outcome = try await carryOut(changes, isDryRun: isDryRun, output)
-        if isConfirmed || isDryRun { outcome.tellDeletionIsForgotten() }
+        try await carryOut(changes, isDryRun: isDryRun, output)
     }
 
     /// Carries out what was asked for on the command line, and prints what became of it.
@@ -154,16 +152,9 @@ extension ChangeRun {
     func carryOut(
         _ changes: [ObjectChange], isDryRun: Bool, _ output: OutputOptions
     ) async throws(CommandError) -> ChangeOutcome {
-        let outcome = isDryRun ? try await plan(changes) : await apply(changes)
+        let outcome = isDryRun ? try await preview(changes) : await apply(changes)
         if outcome.failure == nil || outcome.changed > 0 { output.print(outcome, isDryRun: isDryRun) }
         if let failure = outcome.failure { throw failure }
         return outcome
-    }
-
-    /// What the changes would do.
-    private func plan(_ changes: [ObjectChange]) async throws(CommandError) -> ChangeOutcome {
-        do throws(CommandError) { return try await preview(changes) } catch {
-            throw error.number == ErrorCode.unsupported.rawValue ? .olderNodes("do this") : error
-        }
     }
 }

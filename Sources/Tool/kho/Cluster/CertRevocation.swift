@@ -37,7 +37,7 @@ extension CertCommand {
             let administration = try cluster.administration()
             let status = try await ClusterStatus.take(administration)
             try expectTrusted(info, chain: text, status)
-            guard status.mayBeValid(from: info.notBefore, until: info.notAfter) else {
+            guard status.isValid(from: info.notBefore, until: info.notAfter) else {
                 throw CommandError.certificate(
                     "\(olderThan) is not valid by the nodes' clocks, so its holder would be locked out",
                     remedy: "check this machine's clock, then issue another successor with kho cert renew")
@@ -132,7 +132,7 @@ extension CertCommand {
             guard let begin = node.identity?.certificateStart else {
                 if yes { return }
                 throw .usage(
-                    "\(name) cannot be asked which certificate it uses: \(node.trouble ?? "it runs an older khod")",
+                    "\(name) cannot be asked which certificate it uses: \(node.trouble ?? "no answer")",
                     remedy: "--yes if it uses \(olderThan), or will never start again")
             }
             guard begin >= info.notBefore else {

@@ -132,12 +132,9 @@ enum MemberChange {
         _ administration: Administration, request: (_ isMarked: Bool) -> Request
     ) async throws(CommandError) -> Report {
         // Only a member can give the cluster its marks.
-        var lacksMarks = false
-        if ClusterStatus.logsDisclosures(at: status.level) {
-            let node = try status.member(member)
-            let answer = await ClusterLogs.mark(node, administration, within: administration.surveyLimit)
-            lacksMarks = !answer.isMarked && node.servesClients
-        }
+        let node = try status.member(member)
+        let answer = await ClusterLogs.mark(node, administration, within: administration.surveyLimit)
+        let lacksMarks = !answer.isMarked && node.servesClients
         if status.canHandOver(member) {
             // If this fails, the leader can still take itself out.
             _ = try? await administration.call(.memberTransfer, TransferRequest(name: nil))

@@ -76,7 +76,7 @@ extension NodeCommand {
                 client = try AdminClient(endpoints: administration.endpoints.map(\.description), tls: administration.tls, settings: administration.settings)
             } catch { throw CommandError(error, target: .verbatim(node)) }
             defer { client.close() }
-            // Before the node begins: an older one would refuse the next backup for a while.
+            // Before the node begins: a file that cannot be written then costs it nothing.
             let download = try BackupDownload(beside: file)
             let backup: BegunBackup
             do throws(CommandError) { backup = try await BegunBackup(client, node: node) } catch {
@@ -113,14 +113,10 @@ extension NodeCommand {
     struct SealedFile: ParsableArguments {
         @Argument(help: "Backup file. kho node restore and kho node extract also take the directory of an archive.", completion: .file())
         var file: String
-        @Option(help: ArgumentHelp("Backup key that the node encrypted it with; required.", valueName: "file"), completion: .file())
-        var backupKey: String?
-        @OptionGroup var former: FormerKeyOption
-
-        /// The file of the backup key.
-        var key: String { backupKey ?? former.key ?? "" }
-
-        func validate() throws { try former.require(backupKey, of: "--backup-key") }
+        @Option(
+            name: .customLong("backup-key"),
+            help: ArgumentHelp("Backup key that the node encrypted it with.", valueName: "file"), completion: .file())
+        var key: String
 
         static func key(at path: String) throws(CommandError) -> BackupKey {
             do throws(KeyFileError) { return try BackupKey(path: path) } catch {

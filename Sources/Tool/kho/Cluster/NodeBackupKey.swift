@@ -16,7 +16,7 @@ extension NodeCommand {
                 read, and anyone who has the key and a backup can read every record.
 
                 The first key of the file encrypts, and the others open older files. Rotate on one node only, and \
-                merge its file on the others. Release 0.4.0 cannot read a file of several keys.
+                merge its file on the others.
                 """)
         @Argument(help: "Key file. Without an option it is created, and must not exist.", completion: .file())
         var file: String
@@ -48,11 +48,6 @@ extension NodeCommand {
             let (before, after): (BackupKey, BackupKey) = try keys.add(other)
             list(after)
             StandardStreams.note("keys added to \(file): \(after.lines.count - before.lines.count)")
-            // The command asks no node, so it does not know whether the level still allows a rollback.
-            if before.lines.count == 1, after.lines.count > 1 {
-                StandardStreams.warn("release 0.4.0 cannot read a file of several keys")
-                StandardStreams.note("to roll back, keep this file, and give the nodes a copy with only its first key")
-            }
             guard let merge else {
                 StandardStreams.warn("the spare copies cannot open new backups: merge this file into them now")
                 return StandardStreams.note("do not rotate on the other nodes; add this file there with --merge")

@@ -118,6 +118,7 @@ extension NodeCommand {
             let isClosed = NewClusterGate.tell(closedBy: outcome.closedBy, in: configuration.data)
             passed.print(
                 Self.report(outcome, found, configuration.name), with: [.init("closed", .bool(isClosed))], to: output)
+            NewClusterOptions.adviseUpgrade(from: outcome.level)
             archives.adviseLogs()
             NewClusterOptions.adviseBackup(configuration)
             let others: String = found.membership.members.map(\.name).filter { $0 != configuration.name }

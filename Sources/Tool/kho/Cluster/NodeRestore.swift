@@ -119,11 +119,7 @@ extension NodeCommand {
         ) throws(CommandError) -> Report {
             let (former, name) = (restore.former, configuration.name)
             let clock = options.clock(after: former, expectsGap: true)
-            if !restore.level.logsDisclosures {
-                StandardStreams.warn(
-                    "this backup is of level \(restore.level.description), which logs no reads of personal data")
-                StandardStreams.note("run kho cluster upgrade before you add a query node")
-            }
+            NewClusterOptions.adviseUpgrade(from: restore.level)
             guard !options.dryRun else {
                 try told { () throws(RestoreError) in try restore.check { bar.update(Int($0)) } }
                 bar.finish()

@@ -56,7 +56,7 @@ struct MisplacedArguments {
 
     /// `kho get shops --key 1`
     private func argumentAsOption() -> CommandError? {
-        // Beside a certificate, `--key` is its private key.
+        // Beside a certificate, `--key` means its private key, as in other programs.
         guard values.count < names.count, !has("--cert") else { return nil }
         var meant = self
         var misplaced: [String] = []

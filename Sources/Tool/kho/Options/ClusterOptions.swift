@@ -13,8 +13,6 @@ struct ClusterOptions: ParsableArguments {
     @Option(help: ConnectionHelp.cert, completion: .file()) var cert: String?
     @Option(help: ConnectionHelp.certKey, completion: .file()) var certKey: String?
     @Option(help: ConnectionHelp.ca, completion: .file()) var ca: String?
-    /// The former name of `--cert-key`.
-    @Option(help: .private) var key: String?
     @Option(help: ConnectionHelp.context) var context: String?
     @Option(help: ArgumentHelp("Time limit, such as 500ms, 10s or 2m.", valueName: "time"))
     var timeout = TimeSpan(milliseconds: 10_000)
@@ -22,14 +20,8 @@ struct ClusterOptions: ParsableArguments {
     var access: ClusterAccess {
         let reach = Reach(
             endpoints: ReachOptions.split(endpoints), adminEndpoints: ReachOptions.split(adminEndpoints),
-            certificate: cert, key: certKey ?? key, ca: ca)
+            certificate: cert, key: certKey, ca: ca)
         return ClusterAccess(reach: reach, contextName: context, timeout: timeout)
-    }
-
-    func validate() throws {
-        var former = FormerKeyOption()
-        former.key = key
-        try former.check(against: certKey, of: "--cert-key")
     }
 
     func settings() throws(CommandError) -> Settings { try access.settings() }

@@ -1,8 +1,7 @@
 /// Options that nearly every command takes, each with a value. The parser finds them after the sub-command only.
 enum CommonOptions {
     private static let names = [
-        "--context", "--endpoints", "--admin-endpoints", "--cert", "--cert-key", "--key", "--ca", "--timeout",
-        "--output", "-o",
+        "--context", "--endpoints", "--admin-endpoints", "--cert", "--cert-key", "--ca", "--timeout", "--output", "-o",
     ]
 
     /// The same command line with these options at its end where they stood before a sub-command: `--context a cluster

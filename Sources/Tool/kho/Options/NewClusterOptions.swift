@@ -78,6 +78,13 @@ struct NewClusterOptions: ParsableArguments {
     /// False under `kho restore`, which takes the next steps itself.
     static var advisesNextSteps: Bool { Environment.value("KHO_IN_DEPLOY") == nil }
 
+    /// A cluster that begins with data of this level may serve nobody before its upgrade.
+    static func adviseUpgrade(from level: Level) {
+        guard advisesNextSteps, !level.isServed else { return }
+        StandardStreams.note(
+            "this data is of an older release: start khod, and run kho cluster upgrade before anything else")
+    }
+
     /// A new cluster's pieces do not begin with its first entry, so they need a backup.
     static func adviseBackup(_ configuration: NodeConfiguration) {
         guard advisesNextSteps, configuration.archive != nil else { return }

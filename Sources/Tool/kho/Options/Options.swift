@@ -55,13 +55,10 @@ struct ReachOptions: ParsableArguments {
     @Option(help: ConnectionHelp.adminEndpoints)
     var adminEndpoints: String?
     @OptionGroup var identity: CertificateOptions
-    @OptionGroup var former: FormerKeyOption
 
     var cert: String? { identity.cert }
-    var key: String? { identity.certKey ?? former.key }
+    var key: String? { identity.certKey }
     var ca: String? { identity.ca }
-
-    func validate() throws { try former.check(against: identity.certKey, of: "--cert-key") }
 
     var reach: Reach {
         Reach(endpoints: Self.split(endpoints), adminEndpoints: Self.split(adminEndpoints), certificate: cert, key: key, ca: ca)
@@ -79,10 +76,7 @@ struct ContextOptions: ParsableArguments {
 extension Settings {
     /// What holds for this command.
     static func current(_ reach: ReachOptions, _ context: ContextOptions) throws(CommandError) -> Settings {
-        var settings = try current(reach.reach, contextName: context.context)
-        // `kho context show` names the option as it was typed.
-        if reach.key != nil { settings.key?.source = reach.identity.certKey == nil ? "--key" : "--cert-key" }
-        return settings
+        try current(reach.reach, contextName: context.context)
     }
 }
 
@@ -96,8 +90,6 @@ extension OutputOptions {
     /// Prints what changes did, or would do.
     func print(_ outcome: ChangeOutcome, isDryRun: Bool = false) {
         for text in isDryRun ? outcome.warningsBesideLines : outcome.warnings { StandardStreams.warn(.relayed(text)) }
-        // Last, or a long table would scroll it away.
-        defer { outcome.tellUncompared() }
         guard output == .table else { return self.print(isDryRun ? outcome.planned : outcome.applied) }
         let colours = Terminal.current().coloursOutput
         StandardStreams.write(isDryRun ? outcome.plannedText(colours: colours) : outcome.appliedText(colours: colours))

@@ -45,12 +45,6 @@ struct AccessCommand: ParsableCommand {
                 error.remedy = refusal.path == "dataset" ? "kho dataset list" : "kho principal list"
                 return error
             }
-            // A node of release 0.1.0 answers as if no action had been named.
-            guard reply.answer.action == action?.deciding.rawValue else {
-                throw CommandError(
-                    ErrorCode.unsupported.rawValue, "the node that answered is too old to explain one action",
-                    remedy: "kho cluster status for the nodes' versions, or the command without --action", status: .failure)
-            }
             for warning in reply.answer.warnings { StandardStreams.warn(.relayed(warning)) }
             if action == .export { StandardStreams.note("the action export allows nothing; kho export needs scan, which is explained here") }
             output.print(Self.report(reply, principal: principal, key: key, action: action))
@@ -63,7 +57,7 @@ struct AccessCommand: ParsableCommand {
             }
             var heading = "\(principal) in \(answer.dataset): \(rights(answer))"
             if let key { heading += "; record \(key) is \(answer.record ?? "unknown")" }
-            for agreement in answer.notInForce ?? [] { heading += "\n  \(agreement)" }
+            for agreement in answer.notInForce { heading += "\n  \(agreement)" }
             return Report(
                 schema: "kho.access.explain/1",
                 body: .object([.init("principal", .string(principal)), .init("key", key.map { .string($0) } ?? .null)] + members), rows: "fields",

@@ -25,7 +25,7 @@ struct AgreementCommand: ParsableCommand {
         func run() async throws {
             guard try one.cluster.access.isConsumer() else {
                 try await one.run()
-                // An administrator's document lacks the key, and older nodes cannot tell.
+                // An administrator's document lacks the key.
                 return await warn(of: notes.agreement())
             }
             guard let agreement = try await one.cluster.stewardPort().agreements(code: one.code).first else {

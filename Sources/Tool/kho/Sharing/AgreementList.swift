@@ -45,7 +45,7 @@ extension AgreementCommand {
             request.consumer = consumer
             request.term = term?.rawValue
             let found = try await administration.list(request)
-            let agreements = try await AgreementRows.withTerms(found, administration).filter(isChosen)
+            let agreements = try await AgreementRows.withTerms(found, administration)
             output.print(CatalogueReports.list(agreements, kind: .agreement, columns: AgreementNoun.columns))
             for pause in StewardReports.pauses(among: agreements, of: .agreement, now: WallClock.now()) {
                 StandardStreams.note(pause)
@@ -55,13 +55,12 @@ extension AgreementCommand {
             await UnknownCodes.warn(of: [("dataset", dataset), (party, consumer)]) { try await administration.list($0) }
         }
 
-        /// Nodes up to release 0.7.0 do not filter, and the method of stewards knows only the dataset.
+        /// The method of stewards filters only by the dataset.
         private func isChosen(_ agreement: Document) -> Bool {
             let system = agreement.text("consumer")
             let agency = agreement.filled("consumerAgency") ?? String(system.prefix { $0 != "/" })
             let parties = [agency, system] + SeenAgreement(agreement).members.filter { !$0.isFormer }.map(\.code)
-            return (dataset == nil || dataset == agreement.text("dataset"))
-                && consumer.map { asked in parties.contains { $0 == asked || $0.hasPrefix(asked + "/") } } != false
+            return consumer.map { asked in parties.contains { $0 == asked || $0.hasPrefix(asked + "/") } } != false
                 && (term == nil || term?.rawValue == agreement.text("term"))
         }
     }

@@ -164,7 +164,7 @@ extension AgreementCommand {
         }
     }
 
-    /// The arguments of the verbs that an administrator has at every level, and on nodes of every release.
+    /// The arguments of the verbs that change an agreement's state.
     struct State: ParsableArguments {
         @OptionGroup var why: ReasonOption
         @OptionGroup var agreement: Subject
@@ -185,13 +185,7 @@ extension AgreementCommand {
                 try await change(plain)
                 return nil
             }
-            do throws(CommandError) { return try await agreement.use(verb.with(.reason, text: why.reason)) } catch {
-                // Older nodes and lower levels keep no reason. That must not keep anybody from taking a right away.
-                var error = error
-                let isOfCluster = [ErrorCode.unsupported, .refused].contains { $0.rawValue == error.number }
-                if isPlain, isOfCluster, error.status == .failure { error.remedy = "the same command without --reason" }
-                throw error
-            }
+            return try await agreement.use(verb.with(.reason, text: why.reason))
         }
 
         private func change(_ verb: ObjectChange.Verb) async throws(CommandError) {

@@ -68,10 +68,8 @@ extension DisclosureCommand {
             var sums: [UsageSum] = []
             while true {
                 let page = try await logs.call(.disclosureUsage, request)
-                // A node up to release 0.7.0 sends all sums each time.
-                let new = page.filter { sum in request.after.map { $0.key < sum.key } ?? true }
-                sums += new
-                guard new.count == Self.pageSums else { return (sums, warnings) }
+                sums += page
+                guard page.count == Self.pageSums else { return (sums, warnings) }
                 request.after = sums.last
             }
         }

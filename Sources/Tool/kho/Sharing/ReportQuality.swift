@@ -90,12 +90,7 @@ extension ReportCommand {
         ) async throws(CommandError) -> DatasetQuality {
             var request = QualityRequest(dataset: code)
             while true {
-                let step = try await node.call(.datasetQuality, request) { error in
-                    guard error.code == .unsupported else { return nil }
-                    return CommandError(
-                        error.number, "the node that answered is too old to inspect quality",
-                        remedy: "kho cluster status")
-                }
+                let step = try await node.call(.datasetQuality, request)
                 progress(Int(step.examined))
                 if let quality = step.quality { return quality }
                 request.job = step.job

@@ -119,9 +119,10 @@ struct TokenCommand: ParsableCommand {
                 can use it until it expires, or until its key is removed from the issuer. An RSA key signs with RS256, \
                 and a key on the curve P-256 with ES256.
                 """)
-        @Option(help: ArgumentHelp("Private key to sign with (PEM); required.", valueName: "file"), completion: .file())
-        var signingKey: String?
-        @OptionGroup var former: FormerKeyOption
+        @Option(
+            name: .customLong("signing-key"), help: ArgumentHelp("Private key to sign with (PEM).", valueName: "file"),
+            completion: .file())
+        var key: String
         @Option(help: ArgumentHelp("The claim iss: the value of \"issuer\" in the issuer's file.", valueName: "text"))
         var issuer: String
         @Option(help: ArgumentHelp("The claim aud: the service that the token is for.", valueName: "text"))
@@ -135,11 +136,6 @@ struct TokenCommand: ParsableCommand {
         @Option(help: ArgumentHelp("Another claim that the issuer requires; repeatable.", valueName: "name=text"))
         var claim: [String] = []
         @OptionGroup var output: OutputOptions
-
-        /// The file of the signing key.
-        var key: String { signingKey ?? former.key ?? "" }
-
-        func validate() throws { try former.require(signingKey, of: "--signing-key") }
 
         func run() throws {
             let key = try privateKey()
