@@ -17,7 +17,7 @@ configure() {
     [ "${1#q}" = "$1" ] || example=query.toml.example
     sed -E "s#([\"/])[nq]1(\"|\.)#\1$1\2#; s/10\.1\.0\.[0-9]+/${address[$1]}/" "$scratch/examples/$example" \
         >"$root/$2"
-    # The machines have no encrypted disks, and older releases do not know the key.
+    # The machines have no encrypted disks.
     sed -i '/^encryption = /d' "$root/$2"
     install -m 0644 "certificates/$1.crt" certificates/ca.crt "$root/etc/kho"
     install -D -m 0400 -t "$root/var/lib/kho/keys" "certificates/$1.key"

@@ -37,7 +37,7 @@ boot() {
             find "$group/$1" -mindepth 1 -depth -type d -delete
             echo $BASHPID >"$group/$1/cgroup.procs"
         done
-        # systemd 256 and later need version 2, also on a host that has both. Release 0.1.0 takes no connection without CAP_NET_ADMIN.
+        # systemd 256 and later need version 2, also on a host that has both.
         SYSTEMD_NSPAWN_UNIFIED_HIERARCHY=1 exec systemd-nspawn --quiet --boot --directory "$machines/$1" --machine "$1" --register=no --keep-unit \
             --console=passive --link-journal=no --resolv-conf=off --timezone=off --capability=CAP_NET_ADMIN
     ) >"$machines.disks/$1/console" 2>&1 &

@@ -52,7 +52,7 @@ package struct Scenario: Equatable, Sendable {
     /// A year of a province, whose acts and faults are in `YearCalendar`.
     package struct Year: Equatable, Sendable {
         package var citizens: Int
-        /// It begins with the programs of release 0.8.0. Otherwise this build begins it at level 3.
+        /// It begins with the programs of release 0.8.0. Otherwise this build begins it at that release's level.
         package var needsRelease: Bool
     }
 

@@ -5,7 +5,7 @@ say "a cluster that is made by hand"
 mkdir "$scratch/older"
 for package in kho khod; do
     dpkg-deb -R packages/"$package"_*.deb "$scratch/unpacked"
-    sed -i -E 's/^Version: .*$/Version: 0.6.0/; s/(kho \(= )[^)]*/\10.6.0/' "$scratch/unpacked/DEBIAN/control"
+    sed -i -E 's/^Version: .*$/Version: 0.8.0/; s/(kho \(= )[^)]*/\10.8.0/' "$scratch/unpacked/DEBIAN/control"
     [ -z "$old" ] || cp "$old/$package" "$scratch/unpacked/usr/lib/kho"
     dpkg-deb -Znone -b "$scratch/unpacked" "$scratch/older/$package.deb" >/dev/null
     rm -r "$scratch/unpacked"

@@ -12,11 +12,9 @@ ln -s certificates secrets
 export KHO_ADMIN_ENDPOINTS=${address[n1]},${address[n2]},${address[n3]} KHO_ENDPOINTS=$query
 export KHO_CA=secrets/ca.crt KHO_CERT=secrets/admin.crt KHO_KEY=secrets/admin.key
 owner() { KHO_CERT=secrets/owner.crt KHO_KEY=secrets/owner.key "$@"; }
-# As root: release 0.1.0 closes every connection when it runs as another user.
 cat >khod@.service <<'UNIT'
 [Service]
 ExecStart=/usr/local/bin/khod --config /etc/kho/%i.toml
-WorkingDirectory=/var/lib/kho
 Restart=on-failure
 RestartPreventExitStatus=64 78
 LimitNICE=+0
@@ -29,8 +27,6 @@ for name in "${nodes[@]}"; do
     cp khod@.service "$machines/$name/etc/systemd/system"
     mkdir "$machines/$name/etc/kho"
     configure "$name" "etc/kho/$name.toml" kho
-    # Its relative paths began where it was started.
-    sed -i -E 's#"([a-z0-9]+\.(crt|key))"#"/etc/kho/\1"#' "$machines/$name/etc/kho/$name.toml"
     expect on "$name" systemctl start "khod@$name"
 done
 until_done "$old/kho" init --query "$query"

@@ -119,9 +119,8 @@ import Records
         firstBackup = try await site.backUp(YearSite.archiver)
     }
 
-    /// After level 3, the index on `fold(name)` is rebuilt while it answers.
     private func raiseLevel() async throws {
-        try await waitForLevel(site.firstLevel)
+        try await waitForLevel(Int64(Level.oldestServed.rawValue))
         try await faults.strike(.clock(.leader), .kill(.follower)) { [self] in
             try await site.kho("cluster upgrade --yes", repeating: [1, 2])
         }
@@ -163,12 +162,12 @@ import Records
             {kind: dataset, code: \(Citizens.code), indexes: [{fields: [citizen, commune]},
              {fields: [commune, fold(name)]}, {fields: [commune, born]}, {fields: [citizen], unique: [citizen]}]}
             """
-        let cue = status(of: YearSite.standby) { $0.indexes?.building ?? 0 > 0 }
+        let cue = status(of: YearSite.standby) { $0.indexes.building > 0 }
         try await faults.strike(.kill(.node(YearSite.standby)), .fullDisk(.leader), when: cue) { [self] in
             try await site.kho("apply -f", site.file("indexes.yaml", dataset))
             try await site.kho("node rewrite n5", repeating: [2])
             try await site.wait(for: "4 indexes", on: stage.members) {
-                $0.indexes?.total == 4 && $0.indexes?.building == 0
+                $0.indexes.total == 4 && $0.indexes.building == 0
             }
         }
         try await site.wait(for: "a request that the new index serves") {
@@ -267,7 +266,7 @@ import Records
         try await writer.expect(grants: grants) { try await site.kho(pause + " --cancel", as: "office") }
 
         let victim: String = YearSite.archiver
-        try await faults.strike(.kill(.node(victim)), when: status(of: victim) { $0.rewrite?.activity != nil }) {
+        try await faults.strike(.kill(.node(victim)), when: status(of: victim) { $0.rewrite.activity != nil }) {
             [self] in
             try await site.kho("node rewrite", victim, repeating: [2])
         }

@@ -23,8 +23,6 @@ import Records
     private(set) var repeated: Int = 0
     /// What an outage has added to all clocks.
     private(set) var skippedMilliseconds: Int = 0
-    /// That of release 0.8.0; 3 without it, so that the short form crosses the change of folding too.
-    let firstLevel: Int64
     let stage: Stage
     let trouble: Trouble
     /// Signs the communes' tokens.
@@ -53,11 +51,9 @@ import Records
         for name in ["kho-http", "kho-check"] { try Self.install(name, from: build, in: installed) }
         try Self.install("kho", from: run.release ?? build, in: installed)
         if let release = run.release {
-            firstLevel = 7
             try Self.install("khod", from: release, in: installed)
         } else {
-            firstLevel = 3
-            try Self.install("khod", from: build, in: installed) { "\($0) --known-level 3" }
+            try Self.install("khod", from: build, in: installed) { "\($0) --known-level \(Level.oldestServed)" }
         }
         // These kinds give the stage clocks, a spare storage node and a spare query node.
         var kinds: Set<FaultKind> = [.clock, .replaceVoter, .addLearner]

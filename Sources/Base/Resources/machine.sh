@@ -91,6 +91,8 @@ look() {
         ! systemctl -q is-active "$name" || echo "active $name"
         ! is_stale "$name" || echo "stale $name"
     done
+    # The packages may be newer than the process.
+    ! systemctl -q is-active khod || echo "running $(timeout 20 "/proc/$(property khod MainPID)/exe" --version)"
     for path in /var/lib/kho /var/backups/kho /usr; do
         echo "free $path $(bounded free_bytes $path)"
     done

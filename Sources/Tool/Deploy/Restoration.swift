@@ -147,7 +147,7 @@ package struct Restoration {
         let file = session.file
         let first = file.voters.filter { !session.found.absent.contains($0) }[0].name
         let survivors = session.found.own.filter { !$0.node.isQuery }.map(\.name)
-        let preparation = Plan(preparing: [first] + survivors, in: try session.situation())
+        let preparation = Plan(preparing: [first] + survivors, readsData: target == nil, in: try session.situation())
         let canRead = session.found.machines.contains {
             $0.name == first && $0.report.has("file", MachineReport.transport)
         }
@@ -273,7 +273,7 @@ package struct Restoration {
             let replica = answer.replica
         {
             return RestoreSource(
-                node: machine.name, cluster: cluster, term: replica.lastTerm ?? 0, index: replica.lastIndex,
+                node: machine.name, cluster: cluster, term: replica.lastTerm, index: replica.lastIndex,
                 time: replica.logTime)
         }
         guard !machine.node.isQuery else { return nil }

@@ -33,6 +33,8 @@ package struct ArchivePlace {
         let path: String = file.map { Paths.absolute($0) } ?? ""
         let above: [StartFolder] = path.ranges(of: "/").dropFirst().map { StartFolder(String(path[..<$0.lowerBound])) }
         return (above.filter { (try? $0.stage()) != nil } + [settings.flatMap(StartFolder.current)].compactMap(\.self))
-            .compactMap { try? NodeConfiguration.load($0.file("n1.toml")) }.first { $0.encryption == .required }
+            .compactMap { try? NodeConfiguration.load($0.file("n1.toml"), isStandalone: true) }.first {
+                $0.encryption == .required
+            }
     }
 }

@@ -18,8 +18,8 @@ struct StartLayout: Sendable {
 
     init(_ folder: StartFolder) throws(CommandError) {
         self.folder = folder
-        storage = try NodeConfiguration.loadForCommand(folder.file("n1.toml"))
-        query = try NodeConfiguration.loadForCommand(folder.file("q1.toml"))
+        storage = try NodeConfiguration.loadForCommand(folder.file("n1.toml"), isStandalone: true)
+        query = try NodeConfiguration.loadForCommand(folder.file("q1.toml"), isStandalone: true)
         (url, web) = try Self.web(configuredIn: folder.file("http.toml"))
     }
 

@@ -78,8 +78,13 @@ final class StartRun {
         var index = try await until { try await cluster.leadership() }.lastIndex
         if nodes.query.place == nil {
             let review = RightsReview(directory: layout.storage.data)
+            // The review needs a cluster that takes revocations.
+            if review.isDue { try await upgradeIfUnserved(backsUp: false) }
             try await until { [nodes] in try StartedCluster.expectDone(review, toAdd: nodes.query) }
             try await supervisor.watching { [nodes] in try await cluster.add(nodes.query) }
+            index = try await until { try await cluster.leadership() }.commitIndex
+        }
+        if try await upgradeIfUnserved(backsUp: true) {
             index = try await until { try await cluster.leadership() }.commitIndex
         }
         try supervisor.start("kho-http", as: "http", options)
@@ -100,6 +105,14 @@ final class StartRun {
         while ContinuousClock.now < end, keeper?.isBusy == true { try await supervisor.pause(.milliseconds(3)) }
         if keeper != nil { try await checkArchive() }
         return clusterID
+    }
+
+    /// Returns whether the level was raised.
+    @discardableResult
+    private func upgradeIfUnserved(backsUp: Bool) async throws -> Bool {
+        guard try await !until({ [cluster] in try await cluster.isServed() }) else { return false }
+        try await FolderUpgrade(layout: layout, supervisor: supervisor, lock: lock).run(backsUp: backsUp)
+        return true
     }
 
     /// Starts the pages for stewards, if they are wanted. Returns the lines with their links.

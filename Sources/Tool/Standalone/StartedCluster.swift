@@ -83,6 +83,16 @@ struct StartedCluster: Sendable {
         throw Wait(reason: "a leader needs a majority of the voters; start khod for \(names)", needsOthers: true)
     }
 
+    /// Whether the level is served. Throws `Wait` until the storage node has applied its log, which may raise it.
+    func isServed() async throws(Wait) -> Bool {
+        let status = try await ask(layout.admin[0], .nodeStatus)
+        if let level = status.identity.level, level >= Level.oldestServed.rawValue { return true }
+        guard let replica = status.replica, replica.appliedIndex >= replica.lastIndex else {
+            throw Wait(reason: "\(layout.storage.name) has not caught up with the leader")
+        }
+        return false
+    }
+
     /// Throws `Wait` until the query node has applied this index and serves clients.
     func expectServing(from index: Int64) async throws(Wait) {
         guard let replica = try await ask(layout.admin[1], .nodeStatus).replica, replica.leader != 0,
@@ -111,7 +121,7 @@ struct StartedCluster: Sendable {
 
     /// The size of the storage node's state; 0 if the node does not say.
     func stateBytes() async -> Int {
-        Int((try? await ask(layout.admin[0], .nodeStatus))?.replica?.space?.stateBytes ?? 0)
+        Int((try? await ask(layout.admin[0], .nodeStatus))?.replica?.space.stateBytes ?? 0)
     }
 
     private func ask<Answer>(_ address: Endpoint, _ call: AdminCall<NoBody, Answer>) async throws(Wait) -> Answer {

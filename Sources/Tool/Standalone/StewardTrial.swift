@@ -66,14 +66,13 @@ struct StewardTrial: Sendable {
         let signOn: LinkSignOn = try signOn(), consumer = ExampleRegister.consumer
         try StartCertificates(folder.certificates).addGateway(Self.name)
         try writeConfiguration()
-        let knowsClerks = try await ClusterStatus.take(administration).level >= Level.five.rawValue
         let objects: [(kind: String, object: Document)] = [
             (
                 "principal",
                 ["code": .string(Self.name), "agency": .string(StartCertificates.operators), "role": "gateway"]
             ),
             ("issuer", signOn.issuerDocument(gateway: "\(StartCertificates.operators)/\(Self.name)")),
-            ("principal", LinkSignOn.steward(of: FirstAgency.code, isClerk: knowsClerks)),
+            ("principal", LinkSignOn.steward(of: FirstAgency.code, isClerk: true)),
             ("agency", ["code": .string(consumer.agency), "name": .string(consumer.name)]),
             ("principal", LinkSignOn.steward(of: consumer.agency, isClerk: false)),
             ("principal", ExampleRegister.system),

@@ -1,3 +1,4 @@
+import Core
 import TestSeed
 import Testing
 
@@ -49,6 +50,51 @@ import Testing
                 try #require(world.isDeployed || !whole.isDeployed, "round \(round), step \(end): \(start)")
             }
         }
+    }
+
+    /// The machines of these names run a release before the last, and the file has the new packages.
+    private func outdate(_ names: [String], in world: inout World) {
+        for name in names {
+            world[name].isOutdated = true
+            world[name].isStale = true
+            world[name].hasPackages = false
+            world[name].hasServices = false
+        }
+    }
+
+    @Test func anOldClusterStopsWholeAndIsUpgradedAlsoIfTheRunIsKilled() throws {
+        var start = try deployed()
+        let all = start.machines.map(\.name)
+        start.level = .five
+        outdate(all, in: &start)
+        #expect(Plan(start.situation).steps == [.stop(all), .install(all), .start(all), .upgrade(backingUp: "n1")])
+        for end in 0...5 {
+            var world = start
+            try world.deploy(killedAt: end)
+            try world.deploy()
+            #expect(world.isDeployed, "step \(end)")
+        }
+        var situation = start.situation
+        situation.absent = ["n5"]
+        #expect(Plan(situation).steps == [] && Plan(situation).obstacle == .down(["n5"]))
+    }
+
+    @Test func anOutdatedMemberThatReturnsStopsAlone() throws {
+        var world = try deployed()
+        outdate(["n3"], in: &world)
+        #expect(try world.deploy() == [.stop(["n3"]), .install(["n3"]), .start(["n3"]), .serve(["n3"])])
+        #expect(world.isDeployed)
+    }
+
+    @Test func restoredOldDataIsUpgradedBeforeANodeJoins() throws {
+        var world = World(voters: ["n1"], others: ["q1"])
+        try world.deploy()
+        world.level = .three
+        var situation = world.situation
+        situation.cluster?.isJustRestored = true
+        situation.cluster?.members.removeLast()
+        situation.machines[1].directory = nil
+        #expect(Plan(situation).steps == [.upgrade(backingUp: nil)])
     }
 
     @Test func emptyMachinesNeedOnePlan() throws {

@@ -25,6 +25,7 @@ struct World {
     var hasSecrets: Bool = true
     var hasGateways: Bool = false
     var hasArchive: Bool = false
+    var level: Level = .newest
     var unfenced: [String] = []
     private var directories: Int = 0
 
@@ -49,7 +50,8 @@ struct World {
         let own = machines.filter { $0.directory?.cluster == Self.id }
         guard !own.isEmpty else { return found }
         found.cluster = Situation.Cluster(id: Self.id)
-        guard own.contains(where: \.runs) else { return found }
+        guard own.contains(where: { $0.runs && !$0.isOutdated }) else { return found }
+        found.cluster?.level = level
         found.cluster?.members = members.map {
             .init(name: $0.name, incarnation: $0.incarnation, isVoter: $0.isVoter, works: hasQuorum && works($0))
         }
@@ -62,7 +64,7 @@ struct World {
 
     /// Whether all is as the file says.
     var isDeployed: Bool {
-        isFormed && hasSecrets && hasGateways && unfenced.isEmpty && members.count == machines.count
+        isFormed && level.isServed && hasSecrets && hasGateways && unfenced.isEmpty && members.count == machines.count
             && machines.allSatisfy { machine in
                 guard let member = member(on: machine) else { return false }
                 return works(member) && member.isVoter == (machine.part == .voter) && !machine.isStale
@@ -90,14 +92,20 @@ struct World {
         let chosen = machines.indices.filter { step.nodes.contains(machines[$0].name) }
         try changeCluster(by: step, on: chosen, confirmed: confirmed, isCut: isCut)
         for index in chosen.prefix(isCut ? chosen.count / 2 : chosen.count) { try change(index, by: step) }
-        try require(hasQuorum || !hadQuorum, "the quorum is lost")
+        try require(hasQuorum || !hadQuorum || !level.isServed, "the quorum is lost")
     }
 
     private mutating func changeCluster(by step: Step, on chosen: [Int], confirmed: [String], isCut: Bool) throws(Harm)
     {
         switch step {
         case .secrets: hasSecrets = hasSecrets || !isCut
-        case .register: hasGateways = hasGateways || !isCut
+        case .register:
+            try require(level.isServed, "the catalogue takes no change")
+            hasGateways = hasGateways || !isCut
+        case .upgrade:
+            let isNew = machines.allSatisfy { member(on: $0) == nil || $0.runs && !$0.isStale }
+            try require(hasQuorum && isNew, "a member does not know the level")
+            if !isCut { level = .newest }
         case .fence(let id): unfenced.removeAll { $0 == id && !isCut }
         case .form:
             try require(chosen.allSatisfy { machines[$0].runs }, "a first voter does not run")
@@ -153,6 +161,11 @@ struct World {
             try require(!isToRestart, "an old process gets a new configuration")
             machine.isStale = machine.isStale || machine.runs && machine.configuration == .differsForNode
             machine.configuration = .current
+        case .stop:
+            try require(machine.isOutdated || !level.isServed, "a node stops that could restart in turn")
+            machine.runs = false
+            machine.isStale = false
+            machine.isOutdated = false
         case .setAside:
             try require(hasQuorum && member(on: machine) == nil, "data is moved aside that may be needed")
             machine.directory = nil
@@ -167,9 +180,12 @@ struct World {
             machine.isStale = false
         case .form, .add: machine.directory?.cluster = Self.id
         case .restart:
+            try require(!machine.isOutdated, "an outdated node is asked")
             try require(voters.allSatisfy(works), "a node restarts while a voter is down")
             machine.isStale = false
-        case .serve: machine.hasServices = true
+        case .serve:
+            try require(level.isServed, "kho-http never gets ready")
+            machine.hasServices = true
         case .backup: machine.hasBackup = true
         case .drill:
             try require(machine.hasBackup && machine.hasServices, "the drill has nothing to restore")

@@ -34,23 +34,33 @@ extension AdminService {
                 "--without leaves \(left) of \(membership.voters.count) voters, which is no majority; "
                     + "start these voters with the new khod, then repeat the command without their names")
         }
-        try await expectMigration(to: wanted, stack)
+        try await expectMigration(to: wanted, without: without, stack, status)
         return try await propose(.level(wanted, actor: actor.id), stack).answer()
     }
 
-    /// Refuses a level whose migration this node could not apply, for damage or for lack of space.
-    private func expectMigration(to level: Level, _ stack: any AdministeredStack) async throws(Failure) {
+    /// Refuses a level whose migration would meet damage in this node's state, or for which a member lacks space.
+    private func expectMigration(
+        to level: Level, without: [String], _ stack: any AdministeredStack, _ status: ReplicaStatus
+    ) async throws(Failure) {
         let checked: Result<Int, Failure> = await Blocking.run {
             Result { () throws(Failure) in
                 try view(stack) { view throws(StoreError) in try view.bytesNeeded(toRaiseTo: level) }
             }
         }
-        let needed: Int = try checked.get(), store: StateStore = stack.store
-        guard needed > store.room + max(0, store.usedBytes - store.filledBytes) else { return }
-        throw Failure(
-            .lowSpace,
-            "level \(level) needs \(needed >> 20 + 1) MiB on every node, which \(runtime.identity.name) lacks: "
-                + "free disk space, or raise [storage] map_size")
+        let needed: Int = try checked.get()
+        guard needed > 0 else { return }
+        for member in status.membership.members {
+            guard let growth = status.growthBytes[member.id] else {
+                if without.contains(where: { $0.utf8.elementsEqual(member.name.utf8) }) { continue }
+                throw Failure(
+                    .unavailable, "\(member.name) has not reported its free space", retryAfterMilliseconds: 200)
+            }
+            guard needed > growth else { continue }
+            throw Failure(
+                .lowSpace,
+                "level \(level) needs \(needed >> 20 + 1) MiB on every node, which \(member.name) lacks: "
+                    + "free disk space, or raise [storage] map_size")
+        }
     }
 
     private func expect(

@@ -55,7 +55,14 @@ struct Packages {
     }
 
     /// Whether this release is older, by its three numbers and that of its build.
-    func precedes(_ other: String) -> Bool {
+    func precedes(_ other: String) -> Bool { Self.isOlder(version, than: other) }
+
+    /// Whether a release is before the last one, so that this program cannot talk to its nodes.
+    static func isOutdated(_ version: String) -> Bool {
+        isOlder(version, than: Level.oldestServed.release ?? Version.current)
+    }
+
+    private static func isOlder(_ version: String, than other: String) -> Bool {
         func numbers(_ version: String) -> [Int] { version.split { !$0.isNumber }.prefix(4).compactMap { Int($0) } }
         return numbers(version).lexicographicallyPrecedes(numbers(other))
     }

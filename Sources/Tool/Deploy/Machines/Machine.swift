@@ -20,6 +20,8 @@ struct Machine {
 
     var name: String { node.name }
     var runs: Bool { report.has("active", "khod") }
+    /// Whether its running node is of a release before the last one.
+    var isOutdated: Bool { runs && report.fact("running")?.last.map(Packages.isOutdated) == true }
     /// The id of the cluster whose data it has.
     var cluster: String? { identity?.place?.cluster.description }
 

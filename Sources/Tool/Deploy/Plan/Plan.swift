@@ -1,7 +1,8 @@
 /// The steps from a `Situation` to what the file says. It is a pure function.
 ///
 /// It holds the situation as the steps so far will leave it, and chooses each further step by that. It takes no step
-/// after which the working voters would be no majority, and moves aside no directory of a member.
+/// after which the working voters would be no majority, and moves aside no directory of a member. The one exception is
+/// the upgrade of a cluster whose level is not served, for which all nodes stop.
 struct Plan {
     /// Why the steps do not lead all the way.
     enum Obstacle: Error, Equatable {
@@ -33,9 +34,12 @@ struct Plan {
     }
 
     /// The steps that give these machines their packages and files, and start nothing.
-    init(preparing names: [String], in situation: Situation) {
+    ///
+    /// - Parameter readsData: whether their data is to be read, which an outdated node keeps locked.
+    init(preparing names: [String], readsData: Bool, in situation: Situation) {
         self.init(without: situation)
         machines.removeAll { !names.contains($0.name) }
+        if readsData { stop(where: \.isOutdated) }
         prepare(hasSecrets: situation.hasSecrets)
         configure { _ in true }
     }
@@ -56,6 +60,8 @@ struct Plan {
     private mutating func make(_ situation: Situation) throws(Obstacle) {
         let id = cluster.id
         if situation.cluster == nil, situation.hasArchive { throw .archiveInUse }
+        if try upgrade(hasSecrets: situation.hasSecrets) { return }
+        stop(where: \.isOutdated)
         let hasQuorum = situation.cluster == nil || cluster.hasLeader || isHalfFormed
         guard hasQuorum else {
             // The others may be all that is left, so no new node takes an address and no old one is touched.
@@ -76,7 +82,7 @@ struct Plan {
         steps += cluster.unfenced.map(Step.fence)
         let postponed = Result { () throws(Obstacle) in
             while try changeMembers() {}
-            // A running node checks its next configuration, and an older release may not know a new key.
+            // A running node checks its next configuration, and the last release may not know a new key.
             try restart()
             configure { _ in true }
             try restart()
@@ -92,6 +98,23 @@ struct Plan {
         steps += machines.filter { $0.archives && !$0.hasDrill }.map { .drill($0.name) }
     }
 
+    /// Brings up a cluster whose level is not served, and returns false for any other. The next plan goes on, since
+    /// only then can the cluster be asked.
+    private mutating func upgrade(hasSecrets: Bool) throws(Obstacle) -> Bool {
+        let own = machines.filter { $0.directory?.cluster == cluster.id }
+        // `kho init` raises the level of a new cluster.
+        let isUnserved = cluster.level?.isServed == false && cluster.hasLeader && cluster.isFormed && !isHalfFormed
+        guard isUnserved || cluster.level?.isServed != true && own.contains(where: \.isOutdated) else { return false }
+        // A cluster that still serves stops only if all its machines can be upgraded.
+        guard absent.isEmpty || !own.contains(where: \.isStale) else { throw .down(absent) }
+        machines = own
+        stop(where: \.isStale)
+        prepare(hasSecrets: hasSecrets)
+        startIdle()
+        steps.append(.upgrade(backingUp: cluster.isJustRestored ? nil : own.first(where: \.archives)?.name))
+        return true
+    }
+
     // MARK: Machines
 
     /// Adds one step for all machines that need it.
@@ -102,6 +125,13 @@ struct Plan {
         guard !chosen.isEmpty else { return }
         steps.append(step(chosen.map { machines[$0].name }))
         for index in chosen { change(&machines[index]) }
+    }
+
+    private mutating func stop(where isChosen: (Machine) -> Bool) {
+        each(Step.stop, where: isChosen) { machine in
+            machine.runs = false
+            machine.isStale = false
+        }
     }
 
     private mutating func prepare(hasSecrets: Bool) {

@@ -1,3 +1,5 @@
+import Core
+
 /// What the file wants, and what the machines and the cluster report. It is all that a `Plan` knows.
 struct Situation: Equatable {
     /// What the file makes of a machine.
@@ -27,6 +29,8 @@ struct Situation: Equatable {
         var runs: Bool = false
         /// Whether that process is older than its configuration, or than the packages that it has or is to get.
         var isStale: Bool = false
+        /// Whether that process is of a release before the last one. Nobody talks to it.
+        var isOutdated: Bool = false
         var hasPackages: Bool = false
         var hasCertificates: Bool = false
         var configuration: Configuration = .differsForNode
@@ -52,6 +56,10 @@ struct Situation: Equatable {
         /// Empty if no member answers.
         var members: [Member] = []
         var hasLeader: Bool = false
+        /// Nil if no member tells it.
+        var level: Level?
+        /// Whether it has just been restored, so that its source is its backup.
+        var isJustRestored: Bool = false
         /// False if `kho init` has left something undone that only a leader can tell.
         var isFormed: Bool = true
         /// The ids of its predecessors that it has not fenced.

@@ -6,6 +6,8 @@ enum Step: Equatable {
     case secrets
     /// These three change files, and restart nothing.
     case install([String]), certify([String]), configure([String])
+    /// Stops nodes that no rolling restart can upgrade.
+    case stop([String])
     /// Stops `khod`, and renames the data directory.
     case setAside([String])
     /// Makes the data directory if there is none, and starts or restarts `khod`.
@@ -16,6 +18,8 @@ enum Step: Equatable {
     case fence(String)
     /// A rolling restart.
     case restart([String])
+    /// Raises a level that is not served, after a backup on a storage node.
+    case upgrade(backingUp: String?)
     /// Enters the principals of `kho-http`, and the stewards' issuer.
     case register
     /// Starts the archive's units and `kho-http`.
@@ -27,9 +31,9 @@ enum Step: Equatable {
     /// The nodes that it concerns.
     var nodes: [String] {
         switch self {
-        case .secrets, .fence, .register: []
+        case .secrets, .fence, .upgrade, .register: []
         case .install(let names), .certify(let names), .configure(let names), .setAside(let names), .start(let names),
-            .form(let names), .restart(let names), .serve(let names):
+            .stop(let names), .form(let names), .restart(let names), .serve(let names):
             names
         case .add(let name), .promote(let name), .replace(let name, _), .remove(let name), .backup(let name),
             .drill(let name), .revoke(let name):
@@ -44,6 +48,7 @@ enum Step: Equatable {
         case .install: "install release \(version)"
         case .certify: "issue or renew the certificates"
         case .configure: "write the configuration"
+        case .stop: "stop, since this release cannot be upgraded while it serves"
         case .setAside: "stop, and move the data directory aside"
         case .start: "start the node"
         case .form: "form the cluster"
@@ -53,6 +58,8 @@ enum Step: Equatable {
         case .remove: "leave the cluster"
         case .fence(let id): "fence the old cluster \(id)"
         case .restart: "restart, one at a time"
+        case .upgrade(let name?): "store a backup on \(name), and raise the cluster's level, which cannot be undone"
+        case .upgrade(nil): "raise the cluster's level, which cannot be undone"
         case .register: "register kho-http in the catalogue"
         case .serve: "start the other services"
         case .backup: "store a backup"

@@ -202,7 +202,7 @@ struct Inspection {
     private mutating func askCluster(patience: Int) async throws {
         guard let clusterID else { return }
         cluster = Situation.Cluster(id: clusterID)
-        let running = own.filter(\.runs)
+        let running = own.filter { $0.runs && !$0.isOutdated }
         guard !running.isEmpty else { return }
         let administration = try secrets.administration(at: running.map(\.node.admin))
         var clock = Stopwatch()
@@ -217,6 +217,9 @@ struct Inspection {
             clock.pause(milliseconds: 500)
         }
         guard let status else { return }
+        cluster?.level = Level(rawValue: UInt16(clamping: status.level))
+        let isSuccessor = own.contains { !$0.fences.predecessors.isEmpty }
+        cluster?.isJustRestored = isSuccessor && status.nodes.count == 1
         silence = status.nodes.compactMap { node in node.trouble.map { "\(node.name): \(Message.relayed($0))" } }
         cluster?.members = status.nodes.map {
             Situation.Member(name: $0.name, incarnation: $0.member.incarnation, isVoter: $0.isVoter, works: $0.works)
@@ -239,7 +242,7 @@ struct Inspection {
         registrations.removeAll { new in
             principals.contains { $0["agency"] == new.object["agency"] && $0["code"] == new.object["code"] }
         }
-        if registrations.last?.kind == "issuer", !principals.isEmpty {
+        if registrations.last?.kind == "issuer", cluster?.level?.isServed == true {
             let answer = try await leader.call(.catalogueChange, ChangeRequest(changes: registrations, isDryRun: true))
             let effect = answer.objects.last?.effect
             if effect == "unchanged" { registrations.removeLast() }
@@ -279,7 +282,10 @@ struct Inspection {
             }
             state.runs = machine.runs
             let installed = machine.report.version(of: "khod")
-            state.isStale = machine.runs && (machine.report.has("stale", "khod") || installed != version ?? installed)
+            state.isOutdated = machine.isOutdated
+            state.isStale =
+                state.isOutdated
+                || machine.runs && (machine.report.has("stale", "khod") || installed != version ?? installed)
             state.hasPackages = machine.hasPackages(of: version)
             if secrets.hasAuthority, machine.report.text(MachineReport.authorities) == (try secrets.authorities()) {
                 state.hasCertificates = try machine.dueCertificates(secrets, changesAuthority: changesAuthority).isEmpty
@@ -335,7 +341,7 @@ extension ApplyRequest {
 
 extension ClusterStatus {
     /// Whether all members know a later level than the cluster has.
-    var canRise: Bool { nodes.allSatisfy { $0.identity?.newestLevel ?? 0 > level } }
+    var canRise: Bool { nodes.allSatisfy { $0.identity?.knownLevel ?? 0 > level } }
 }
 
 extension ClusterStatus.Node {

@@ -58,9 +58,9 @@ struct Preflight {
         if let packages, let level = found.status?.level, !packages.knows(level: level) {
             faults.append("release \(packages.version) cannot run a cluster of level \(level)")
         }
-        let isNamed = file.nodes.flatMap(\.gateways).contains { $0.purpose != .general }
-        if let version, isNamed, packages?.precedes("0.7.0") == true {
-            faults.append("release \(version) has no bus, public or stewards: use http.NAME")
+        if let packages, Packages.isOutdated(packages.version) {
+            faults.append(
+                "release \(packages.version) is too old for this kho: put newer packages into \(file.packages)")
         }
         let callers = try checkNetwork(found, file, secrets, connections, mayWrite: mayWrite && faults.isEmpty)
         let others = faults.count

@@ -9,7 +9,8 @@ final class Session {
     /// Which command it is for.
     enum Purpose: Equatable {
         case deploy
-        /// Any machine outside the active site may be lost, and those that have Kho keep their release.
+        /// Any machine outside the active site may be lost, and those that have Kho keep their release, unless one
+        /// has a release before the last.
         case restore(force: Bool)
     }
 
@@ -37,7 +38,7 @@ final class Session {
     /// The release that the machines are to have; nil if they keep theirs.
     private let version: String?
 
-    /// A plan may follow another: after a leader is back, and after all nodes trust a new CA.
+    /// A plan may follow another: after a leader is back, after an upgrade, and after all nodes trust a new CA.
     private static let roundsMax: Int = 5
     /// The seconds in which nodes that have started, or have new certificates, find their leader.
     private static let electionSeconds: Int = 15
@@ -46,13 +47,17 @@ final class Session {
     init(_ file: ClusterFile, for purpose: Purpose, isDryRun: Bool) async throws {
         self.file = file
         var secrets = Secrets(of: file)
-        packages = purpose == .deploy ? try Packages(in: file.packages) : try? Packages(in: file.packages)
-        version = purpose == .deploy ? packages?.version : nil
+        var packages = purpose == .deploy ? try Packages(in: file.packages) : try? Packages(in: file.packages)
         self.purpose = purpose
         connections = try Connections(to: file.nodes, as: file.sshUser)
         try secrets.renewIfExpired()
         let found = try await Inspection(of: file, secrets, by: connections, patience: Self.electionSeconds)
         try Self.checkCluster(found, for: purpose, by: connections, in: file)
+        let hasOutdated = found.machines.compactMap { $0.report.version(of: "khod") }.contains(
+            where: Packages.isOutdated)
+        if hasOutdated, packages == nil { packages = try Packages(in: file.packages) }
+        self.packages = packages
+        version = purpose == .deploy || hasOutdated ? packages?.version : nil
         let absent = found.absent.map(\.name)
         if !absent.isEmpty {
             StandardStreams.warn(

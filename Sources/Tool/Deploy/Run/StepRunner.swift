@@ -40,7 +40,7 @@ struct StepRunner {
         let machines = found.machines.filter { step.nodes.contains($0.name) }
         switch step {
         case .secrets: try secrets.complete()
-        case .install, .certify, .configure, .setAside, .start: try change(machines, by: step)
+        case .install, .certify, .configure, .stop, .setAside, .start: try change(machines, by: step)
         case .serve: try serve(machines)
         case .revoke(let name): try await revoke(name)
         case .form:
@@ -68,6 +68,7 @@ struct StepRunner {
         case .restart(let names):
             try await waitUntilWorking(names + file.voters.map(\.name))
             try kho(["cluster", "restart"] + names)
+        case .upgrade(let name): try await upgrade(backingUp: found.machines.filter { $0.name == name })
         case .register: try await register()
         case .backup: try await repeating("backup", on: machines) { $0.hasBackup }
         case .drill: try await repeating("drill", on: machines) { $0.hasDrill }
@@ -162,6 +163,7 @@ struct StepRunner {
             return Bundle(["certify"] + stale.filter { $0 != machine.name }, for: machine.name, files: files)
         case .configure:
             return Bundle(["files"], for: machine.name, files: try machine.configurationFiles(by: file, secrets))
+        case .stop: return Bundle(["stop"], for: machine.name)
         case .setAside: return Bundle(["set_aside"], for: machine.name)
         case .start: return Bundle(["start", machine.logFolder(by: file)], for: machine.name)
         default: throw CommandError.bug("\(step)")
@@ -205,6 +207,18 @@ struct StepRunner {
                 remedy: "if it is no trial, stop the old nodes, and repeat the command")
         }
         try kho(["cluster", "fence", id])
+    }
+
+    /// Members on no machine of this run are left out, and follow when they return with the new release.
+    private mutating func upgrade(backingUp machines: [Machine]) async throws {
+        let names = found.own.map(\.name)
+        try await waitUntilWorking(names)
+        let status = try await ClusterStatus.take(secrets.administration(at: members))
+        // The plan cannot know the level while outdated nodes run.
+        guard status.level < Level.oldestServed.rawValue else { return }
+        try connections.expect(on: machines) { Bundle(["start_unit", "kho-backup", "start"], for: $0.name) }
+        let others = status.nodes.map(\.name).filter { !names.contains($0) }
+        try kho(["cluster", "upgrade", "--yes", "--timeout", "10m"] + others.flatMap { ["--without", $0] })
     }
 
     private mutating func register() async throws {

@@ -83,7 +83,7 @@ struct BackupFolder {
         return folder
     }
 
-    /// Also locks `.lock`, as release 0.3.0 does, and as is needed across NFS. Only the folder's owner makes the file.
+    /// Also locks `.lock`, as is needed across NFS. Only the folder's owner makes the file.
     /// Nil if it cannot be opened.
     func lockFile(in folder: Int32) throws(CommandError) -> Int32? {
         var status = stat()

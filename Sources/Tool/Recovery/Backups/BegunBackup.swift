@@ -12,16 +12,18 @@ package struct BegunBackup {
     /// The node's description of the backup.
     package let start: BackupStart
 
-    /// Nil if the node is too old to say.
-    var cluster: ClusterID? { start.origin.flatMap { ClusterID($0.clusterID) } }
+    /// The cluster whose state it holds.
+    let cluster: ClusterID
 
     /// Asks the node to begin a backup.
     package init(_ client: AdminClient, node: String) async throws(CommandError) {
         self.client = client
         do throws(KhoError) {
             _ = try await client.node()
-            start = try await client.call(.nodeBackup, BackupRequest(confirms: true))
+            start = try await client.call(.nodeBackup, BackupRequest())
         } catch { throw Self.failure(error, node: node) }
+        guard let id = ClusterID(start.origin.clusterID) else { throw .bug("cluster id \(start.origin.clusterID)") }
+        cluster = id
     }
 
     /// Why no backup begins. A node keeps the backup of a killed command for 30 s, since its client may connect again.
@@ -34,9 +36,10 @@ package struct BegunBackup {
         return failure
     }
 
-    /// Why the backup lacks what the cluster has written since; nil if it does not, or the node is too old to say.
+    /// Why the backup lacks what the cluster has written since; nil if it does not.
     package var staleness: Message? {
-        guard let origin = start.origin, !origin.isCurrent else { return nil }
+        let origin = start.origin
+        guard !origin.isCurrent else { return nil }
         let time = TimestampText.write(origin.time)
         return origin.isMember
             ? "\(start.name) does not follow a leader, so its data is of \(time)"
@@ -45,10 +48,9 @@ package struct BegunBackup {
 
     /// Tells the node that the file is on the disk under its name. A backup that may lack writes is in doubt.
     package func confirm() async {
-        // An older node has counted the backup at its last piece.
-        guard let origin = start.origin, origin.isCurrent else { return }
+        guard start.origin.isCurrent else { return }
         if start.mayLackWrites {
-            let time: String = TimestampText.write(origin.time)
+            let time: String = TimestampText.write(start.origin.time)
             StandardStreams.doubt(
                 "\(start.name) has not caught up with a leader: the backup may lack writes after \(time); take another")
         }
@@ -59,7 +61,6 @@ package struct BegunBackup {
 
     /// Frees the node for the next backup, which it would otherwise refuse for 30 s.
     package func abandon() async {
-        guard start.origin != nil else { return }
         let request = BackupEndRequest(backup: start.backup, isStored: false)
         _ = try? await client.call(.nodeBackupEnd, request, deadline: .milliseconds(500))
     }
@@ -72,12 +73,11 @@ package struct BegunBackup {
             .init("bytes", .int(Int64(outcome.bytes))), .init("sha256", .string(outcome.digest)),
         ]
         members += more
-        if let origin = start.origin {
-            members += [
-                .init("cluster", .string(origin.cluster)), .init("clusterID", .string(origin.clusterID)),
-                .init("dataTime", .string(TimestampText.write(origin.time))), .init("stale", .bool(!origin.isCurrent)),
-            ]
-        }
+        let origin = start.origin
+        members += [
+            .init("cluster", .string(origin.cluster)), .init("clusterID", .string(origin.clusterID)),
+            .init("dataTime", .string(TimestampText.write(origin.time))), .init("stale", .bool(!origin.isCurrent)),
+        ]
         if start.mayLackWrites { members.append(.init("mayLackWrites", .bool(true))) }
         return Report(schema: "kho.node.backup/1", body: .object(members), completeness: .init())
     }

@@ -95,13 +95,14 @@ package final class LocalBackup {
         return hasBackup && !archiveNeedsBackup(of: cluster)
     }
 
-    private func hasVerifiedToday(of cluster: ClusterID?) throws(CommandError) -> Bool {
+    private func hasVerifiedToday(of cluster: ClusterID) throws(CommandError) -> Bool {
         let today = BackupFolder.day(now)
         return try folder.entries().contains { $0.isVerified && $0.day == today && isOfSameCluster($0, as: cluster) }
     }
 
     private func path(of backup: BegunBackup, isVerified: Bool) -> String {
-        guard let origin = backup.start.origin, !origin.isCurrent else {
+        let origin = backup.start.origin
+        guard !origin.isCurrent else {
             return folder.path + "/" + folder.name(at: now, isVerified: isVerified)
         }
         return folder.path + "/" + folder.name(staleAt: origin.time, index: backup.start.appliedIndex)
@@ -156,16 +157,15 @@ package final class LocalBackup {
     }
 
     /// Only verified backups go into the outbox, and the pieces after a gap are of no use without one.
-    private func archiveNeedsBackup(of cluster: ClusterID?) -> Bool {
-        guard configuration.archive != nil, let key = try? BackupKey(path: keyPath), let cluster else { return false }
+    private func archiveNeedsBackup(of cluster: ClusterID) -> Bool {
+        guard configuration.archive != nil, let key = try? BackupKey(path: keyPath) else { return false }
         var backups: FolderBackups = .init(in: ArchiveFolder(folder.path), key: key)
         return (try? backups.lacksVerified(of: configuration.name, cluster: cluster)) ?? true
     }
 
-    /// After a recovery the folder has backups of the lost cluster. An older node does not say which is its own.
+    /// After a recovery the folder has backups of the lost cluster.
     /// Those of an earlier key do not count either, so the first backup after a rotation is verified and sent off site.
-    private func isOfSameCluster(_ entry: BackupFolder.Entry, as cluster: ClusterID?) -> Bool {
-        guard let cluster else { return true }
+    private func isOfSameCluster(_ entry: BackupFolder.Entry, as cluster: ClusterID) -> Bool {
         guard let key = try? BackupKey(path: keyPath), let file = try? BackupFile(path: folder.path + "/" + entry.name),
             let reader = try? file.reader(key.sealing)
         else { return false }
@@ -178,7 +178,7 @@ package final class LocalBackup {
         let before = deleted.count
         // This machine's clock alone makes no backup old: the log's time must agree.
         // A recent jump of that time does not count either.
-        let logTime = LogTime(milliseconds: backup.start.origin?.time ?? self.now)
+        let logTime = LogTime(milliseconds: backup.start.origin.time)
         var jumps = TimeJumpFiles(directory: configuration.data).read() ?? TimeJumps(at: logTime)
         jumps.advance(by: 0, to: logTime)
         let now = min(self.now, jumps.expiryTime)
@@ -207,8 +207,7 @@ package final class LocalBackup {
     }
 
     /// Whether the node's last drill of this cluster has passed.
-    private func hasPassedDrill(of cluster: ClusterID?) -> Bool {
-        guard let cluster else { return false }
+    private func hasPassedDrill(of cluster: ClusterID) -> Bool {
         let note = DrillNote(of: ArchiveFolder(folder.path).series(of: folder.node, cluster: cluster, in: .pieces))
         return note.passed != nil && note.failed == nil
     }

@@ -19,6 +19,8 @@ extension ClusterCommand {
                 level, which kho cluster status shows. Where the new release behaves differently, it does so from the \
                 new level on.
 
+                Data of a release before 0.8.0 is served only after this command.
+
                 This cannot be undone. From then on a release that does not know the level refuses to start on these \
                 nodes, and a downgrade needs a backup. Asks for confirmation; without a terminal, --yes is needed.
                 """)
@@ -49,14 +51,6 @@ extension ClusterCommand {
                     try status.checkAllAreHeard(without: without)
                 }
             }
-            if try status.beginsDisclosures(at: next) {
-                StandardStreams.note(
-                    "level \(next) begins the disclosure log: a node that cannot write it shows no personal data")
-            }
-            if level == Level.three.rawValue {
-                let indexes: [IndexStatistics] = try await administration.call(.indexList, IndexListRequest())
-                if let note = Self.note(onTwinsOf: indexes) { StandardStreams.note(note) }
-            }
             if level < Level.eight.rawValue, next >= Level.eight.rawValue {
                 let datasets = try await administration.list(ListRequest(kind: ObjectKind.dataset.name))
                 datasets.compactMap(Self.note(onKeysOf:)).forEach(StandardStreams.note)
@@ -78,15 +72,6 @@ extension ClusterCommand {
             // Only the leader knows why not. Others would say no more than that they do not lead.
             let leading = status.leader?.endpoint.map { administration.only($0) } ?? administration
             output.print(Self.report(try await leading.reply(.clusterUpgrade, request, told: Self.told).document))
-        }
-
-        /// Names the space that level 4 needs for folded indexes; nil if there are none.
-        private static func note(onTwinsOf indexes: [IndexStatistics]) -> Message? {
-            let sizes: [Int64] = indexes.compactMap(\.twinBytes)
-            guard !sizes.isEmpty else { return nil }
-            let size: Int = Int(sizes.reduce(0, +) >> 20) + 1
-            return
-                "level 4 rebuilds each index with fold() in the background, which needs about \(size) MiB on every node"
         }
 
         /// Says what level 8 does to a dataset whose key is less sensitive than its parts; nil for any other.
