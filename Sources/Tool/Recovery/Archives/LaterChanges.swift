@@ -13,10 +13,10 @@ package struct LaterChanges {
     /// - Parameter time: the later catalogue's, by which agreements are in force.
     package init(from old: Catalogue, to new: Catalogue, at time: LogTime) {
         if old.level != new.level { add("cluster", new.clusterName, .init("~ level \(old.level)→\(new.level)")) }
-        let removed: [ObjectChange] = Self.objects(of: old).filter {
+        let removed: [ObjectChange] = WholeCatalogue(old).objects.filter {
             new.document(of: $0.kind, code: $0.code) == nil
         }
-        for object in Self.objects(of: new) + removed {
+        for object in WholeCatalogue(new).objects + removed {
             let (kind, code): (ObjectKind, String) = (object.kind, object.code)
             let before: Document? = old.document(of: kind, code: code)
             let after: Document? = new.document(of: kind, code: code)
@@ -44,12 +44,6 @@ package struct LaterChanges {
             guard after != nil, pauses[0] != pauses[1] else { continue }
             if let period = pauses[0] { add(kind.name, code, .init("- pause", detail: period)) }
             if let period = pauses[1] { add(kind.name, code, .init("+ pause", detail: period)) }
-        }
-    }
-
-    private static func objects(of catalogue: Catalogue) -> [ObjectChange] {
-        ObjectKind.allCases.flatMap { kind in
-            catalogue.documents(of: kind).map { ObjectChange(kind: kind, document: $0) }
         }
     }
 
