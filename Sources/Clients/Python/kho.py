@@ -603,16 +603,8 @@ _ANSWERS: Final = frozenset(
         _ERROR,
     )
 )
-#: Bits of the features of HELLO and WELCOME: WATCH; the order of SCAN and the groups of COUNT; erasures; filters
-#: by words, BETWEEN and the key, orders without an index and groups without a code list; the order `vi(field)`.
-_FEATURE_WATCH: Final = 1
-_FEATURE_ORDER_AND_GROUPS: Final = 2
-_FEATURE_ERASURE: Final = 4
-_FEATURE_QUESTIONS: Final = 8
-_FEATURE_ALPHABET: Final = 16
-_FEATURES: Final = (
-    _FEATURE_WATCH | _FEATURE_ORDER_AND_GROUPS | _FEATURE_ERASURE | _FEATURE_QUESTIONS | _FEATURE_ALPHABET
-)
+#: Bits 0 to 4 of the features of HELLO and WELCOME (protocol, section 8). The client needs them all.
+_FEATURES: Final = 0b11111
 _HEADER: Final = struct.Struct(">IBBHII")
 _FRAME_BYTES: Final = 8 << 20
 _GREETING_BYTES: Final = 4096
@@ -1517,29 +1509,10 @@ class _Connection:
         """Why it takes no more requests; empty while it does."""
         return "the node sent GOAWAY" if self.was_sent_away else self._leaving or str(self._end or "")
 
-    def require(self, feature: int) -> None:
-        """Raises for a node without this feature: orders and groups, the alphabet, or erasures."""
-        if not self.welcome.features & feature:
-            act = {_FEATURE_ERASURE: "erase", _FEATURE_ALPHABET: "order by the alphabet"}.get(feature, "order or group")
-            node = f"node {self.welcome.node} has version {self.welcome.node_version}"
-            raise KhoError(f"{node}, which cannot {act}: upgrade the cluster", _UNSUPPORTED)
-
-    def refusal(self, data: bytes) -> KhoError:
-        """ERROR as an exception. It says what the filters of an older node lack, which sees a syntax error there."""
-        error = _error(data)
-        if error.position is not None and not self.welcome.features & _FEATURE_QUESTIONS:
-            node = f"node {self.welcome.node} has version {self.welcome.node_version}"
-            said = error.args[0] + ("; " if ": " in error.args[0] else ": ")
-            error.args = (f"{said}{node}: upgrade it to filter by words, BETWEEN or the key",)
-        return error
-
     def begin(self, opcode: int, body: bytes, until: float) -> _Request:
         """Sends a request."""
         if len(body) + 16 > self.welcome.frame_bytes:
             raise Invalid("the request is larger than a node takes", _TOO_LARGE)
-        if opcode == _WATCH and not self.welcome.features & _FEATURE_WATCH:
-            node = f"node {self.welcome.node} has version {self.welcome.node_version}"
-            raise KhoError(f"{node}, which cannot tell changes: upgrade the cluster, or scan", _UNSUPPORTED)
         request = _Request()
         try:
             if len(body) <= _QUEUED_BYTES:
@@ -1583,7 +1556,7 @@ class _Connection:
                 opcode, body = frame
                 if opcode == expected:
                     return body
-                raise self.refusal(body) if opcode == _ERROR else _Violation(_BAD_BODY)
+                raise _error(body) if opcode == _ERROR else _Violation(_BAD_BODY)
         except BaseException:
             self.abandon(request)
             raise
@@ -1835,6 +1808,10 @@ class _Connection:
                 self.welcome = _Welcome.decoded(data)
                 if self.welcome.version != 1 or not self.welcome.streams:
                     raise _Violation(_UNSUPPORTED_VERSION)
+                if self.welcome.features & _FEATURES != _FEATURES:
+                    node = f"node {self.welcome.node} has version {self.welcome.node_version}"
+                    text = f"{node}, which lacks features that this client needs: upgrade the cluster"
+                    raise _Lost(text, True, KhoError(text, _UNSUPPORTED))
                 self._state.welcomed(self.welcome.streams)
                 self._splitter.bytes_max = _FRAME_BYTES
             elif verdict == "connectionError":
@@ -2219,6 +2196,8 @@ class _Attempt:
         self.until = time.monotonic() + seconds
         #: An attempt was sent of which it is not known whether it took effect.
         self.uncertain = False
+        #: For the message of a timeout: what a node has said of the attempt before.
+        self.earlier: list[str] = []
         self._pause = 0.01
 
     def wait(self, error: KhoError, at_least: float = 0) -> None:
@@ -2228,6 +2207,7 @@ class _Attempt:
         self._pause = min(self._pause * 2, 1)
         if time.monotonic() + pause >= self.until:
             self.fail(error)
+        self.earlier = [f"earlier: {error}"] if error._retry == _LATER else []
         time.sleep(pause)
 
     def fail(self, error: KhoError) -> NoReturn:
@@ -2241,6 +2221,7 @@ class _Attempt:
     def succeeded(self, seconds: float) -> None:
         """An answer came: the next trouble begins with short waits again."""
         self.until = time.monotonic() + seconds
+        self.earlier = []
         self._pause = 0.01
 
 
@@ -2415,10 +2396,6 @@ class _ScanStream:
     def _receive(self, route: _Route, body: Callable[[], bytes]) -> _Batch:
         connection, until = route.connection, self._attempt.until
         if self._open is None or self._open[0] is not route:
-            if self._order:
-                connection.require(_FEATURE_ORDER_AND_GROUPS)
-            if re.match(rb" *[vV][iI] *\(", self._order[2:]):  # after its length
-                connection.require(_FEATURE_ALPHABET)
             self._open = route, connection.begin(_SCAN, route.handle + body() + self._order, until)
         batch: _Batch = connection.next(self._open[1], _SCAN_BATCH, until)
         if batch.progress == 0:
@@ -2604,8 +2581,7 @@ class Caller:
             token, total = b"", 0
             while True:
                 try:
-                    feature = _FEATURE_ORDER_AND_GROUPS if group else 0
-                    answer = self._ask(_COUNT, head + _bytes16(token) + group, _COUNTED, attempt, feature=feature)
+                    answer = self._ask(_COUNT, head + _bytes16(token) + group, _COUNTED, attempt)
                 except Invalid as error:
                     if error.number != _INVALID_TOKEN or not token:
                         error._cite(where)
@@ -2826,7 +2802,7 @@ class Caller:
     def erase(self, dataset: str, key: str, *, condition: Condition = None, deadline: float | None = None) -> int:
         """Removes the record so that no restoration from the archive and no undo brings it back.
 
-        It needs the dataset's owner and level 4; otherwise nothing is deleted. None there is no error:
+        It needs the dataset's owner; otherwise nothing is deleted. None there is no error:
         `condition="present"` notices a wrong key. The archive has the erasure once `await_archive` returns true."""
         return self._write(_DELETE, [Erase(dataset, key, condition)], deadline)
 
@@ -2877,14 +2853,12 @@ class Caller:
         """Writes by these descriptions under a new number. The node refuses it if the catalogue has changed since."""
         body = b"".join([seen[each.dataset].encoded(each) for each in operations])
         described_at = min(known.policy for known in seen.values())
-        principal = self._bound(attempt).principal
-        session = self._cluster.session(principal)
+        session = self._cluster.session(self._bound(attempt).principal)
         number, sequence = session.begin(self, attempt)
         try:
             head = _preamble(context=self._context) + struct.pack(">QQH", number, sequence, len(operations))
             whole = head + body + described_at.to_bytes(8, "big")
-            feature = _FEATURE_ERASURE if any(isinstance(each, Erase) for each in operations) else 0
-            answer = self._ask(opcode, whole, _WRITTEN, attempt, writes=True, feature=feature)
+            answer = self._ask(opcode, whole, _WRITTEN, attempt, writes=True)
         except KhoError as error:
             if error.number in (_SESSION_ENDED, _SEQUENCE_TOO_OLD):
                 session.over(number)
@@ -2895,10 +2869,6 @@ class Caller:
             raise
         finally:
             session.end(number, sequence)
-        # A node before release 0.4.0 refuses nothing: there the next write at least has the new names.
-        if int.from_bytes(answer[8:16], "big") > described_at:
-            for code in seen:
-                self._cluster.datasets.pop((principal, code), None)
         return int.from_bytes(answer[32:40], "big")
 
     # Asking
@@ -2916,14 +2886,11 @@ class Caller:
         expected: int,
         attempt: _Attempt,
         writes: bool = False,
-        feature: int = 0,
     ) -> bytes:
         """Sends a request until there is an answer. `body`: without the handle; a function makes it for each
-        attempt. `feature`: the one that it needs."""
+        attempt."""
 
         def send(route: _Route) -> bytes:
-            if feature:
-                route.connection.require(feature)
             whole = route.handle + (body() if callable(body) else body)
             return route.connection.call(opcode, whole, expected, attempt.until)
 
@@ -2960,7 +2927,7 @@ class Caller:
                 attempt.uncertain |= writes and route is not None and error.sent
                 if isinstance(error, _TimedOut) or connection is None:
                     lookups = [] if connection else self._cluster.lookup_faults()
-                    attempt.fail(Unavailable("; ".join(["no answer before the deadline", *lookups])))
+                    attempt.fail(Unavailable("; ".join(["no answer before the deadline", *lookups, *attempt.earlier])))
                 self._cluster.leave(connection, str(error))
                 attempt.wait(Unavailable(f"{connection.address}: {error}"))
             except KhoError as error:

@@ -2,6 +2,7 @@
 
 import struct
 import threading
+from unittest import mock
 
 import kho
 from test_reload import AtANode, text
@@ -77,12 +78,12 @@ class Changes(Scripted):
         self.assertRaises(kho.OutcomeUnknown, self.put)
         self.assertEqual(self.writes, [(1, 1, 10), (1, 1, 10)])
 
-    def test_an_older_cluster_gets_one_write_by_old_names_at_most(self):
-        self.put()
-        self.rename()
-        for _ in range(3):
-            self.put()
-        self.assertEqual((self.writes[2:], self.described), ([(3, 2, 11), (4, 2, 11)], 2))
+    def test_a_timeout_keeps_the_reason_that_a_node_gave(self):
+        head = struct.pack(">HBBIHHBI", 5001, 9, 1, 0, 0xFFFF, 0, 0, 0xFFFFFFFF)
+        refusal = kho._error(head + text("unavailable") + text("") * 2 + text("run kho cluster upgrade"))
+        step = mock.Mock(side_effect=[refusal, kho._TimedOut(False)])
+        reason = "deadline; earlier: KHO-5001 .*run kho cluster upgrade"
+        self.assertRaisesRegex(kho.Unavailable, reason, self.client._retry, kho._Attempt(30), step)
 
     def scan(self, second):
         def rest(body):

@@ -41,29 +41,10 @@ class Indexes(Scripted):
         groups = self.client.dataset("d").count_by("name")
         self.assertEqual(list(groups.items()), [(None, 4), ("a", 3), ("b", 3), (kho.WITHHELD, 5)])
 
-    def test_an_older_node_gets_no_order_and_no_group(self):
-        self.features, self.script = kho._FEATURE_WATCH, [lose]
-        self.assertRaisesRegex(kho.KhoError, "KHO-1010 node n1", list, self.client.scan("d", order="name"))
-        self.assertRaisesRegex(kho.KhoError, "KHO-1010 node n1", self.client.count_by, "d", "name")
-        self.assertEqual(self.script, [lose])
-
-    def test_an_older_node_is_not_asked_for_the_alphabet(self):
-        self.features, self.script = kho._FEATURES & ~kho._FEATURE_ALPHABET, [lose]
-        self.assertRaisesRegex(kho.KhoError, "KHO-1010 .*alphabet", list, self.client.scan("d", order="VI (name) DESC"))
-        self.assertEqual(self.script, [lose])
-
-    def test_a_refused_filter_says_what_an_older_node_lacks(self):
-        refusal = struct.pack(">HBBIHHBI", 3003, 6, 0, 0, 0xFFFF, 0, 0, 5) + bytes(8)
-        self.features, self.script = kho._FEATURES & ~kho._FEATURE_QUESTIONS, [lambda _: (kho._ERROR, refusal)] * 2
-        where, advice = "name CONTAINS WORDS 'an'", 'KHO-3003 .*near "CONTAINS": node n1 .*upgrade it'
-        self.assertRaisesRegex(kho.Invalid, advice, list, self.client.scan("d", where=where))
-        self.assertRaisesRegex(kho.Invalid, advice, self.client.count, "d", where=where)
-
-    def test_an_older_node_gets_no_erasure(self):
-        self.features, self.script = kho._FEATURE_WATCH | kho._FEATURE_ORDER_AND_GROUPS, [lose]
-        self.assertRaisesRegex(kho.KhoError, "KHO-1010 .*cannot erase", self.client.erase, "d", "k")
-        self.assertRaisesRegex(kho.KhoError, "KHO-1010 .*cannot erase", self.client.batch, [kho.Erase("d", "k")])
-        self.assertEqual(self.script, [lose])
+    def test_a_node_that_lacks_a_feature_gets_no_request(self):
+        self.features = kho._FEATURES & ~2
+        self.assertRaisesRegex(kho.KhoError, "KHO-1010 node n1 has version 1", self.client.count_by, "d", "name")
+        self.assertEqual(self.described, 0)
 
     def test_an_erasure_is_archived_when_every_archive_has_it(self):
         def encoded(value):

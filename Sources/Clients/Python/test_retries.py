@@ -100,7 +100,7 @@ class Retries(Watching):
                     self.assertTrue(call(self.client.as_(f"token{index}")))
                     self.assertEqual(self.failure, (None, None))
 
-    def test_a_lost_erasure_stays_unknown_at_a_node_that_cannot_erase(self):
+    def test_a_lost_erasure_stays_unknown_at_a_node_that_lacks_features(self):
         self.put()
         self.failure, self.features = (kho._DELETE, None), 0
         self.assertRaises(kho.OutcomeUnknown, self.client.erase, "d", "k")

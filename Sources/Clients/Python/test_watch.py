@@ -134,8 +134,6 @@ class Watch(Watching):
             self.assertFalse(skipped(*other), other)
 
     def test_what_cannot_be_followed_is_not_sent(self):
-        self.features = 0
-        self.assertRaisesRegex(kho.KhoError, "KHO-1010 node n1 has version 1", self.dataset.changes, None)
         for wrong in ({"wait": 25.001}, {"wait": -1}, {"wait": float("nan")}, {"rows": 0}, {"rows": 4097}):
             self.assertRaises(kho.Invalid, self.dataset.changes, None, **wrong)
         for position in ("text", 600, bytes(70_000)):

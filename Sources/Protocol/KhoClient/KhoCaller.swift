@@ -36,7 +36,7 @@ extension KhoClient {
     public func `as`(_ caller: KhoCaller) -> KhoClient { KhoClient(sharing: self, caller: CallerToken(caller)) }
 
     /// The same caller, whose token counts for this long after it has expired: for one request that began in time. The
-    /// node grants at most `Bind.graceMillisecondsMax`, and nodes before release 0.4.0 grant nothing.
+    /// node grants at most `Bind.graceMillisecondsMax`.
     package func withGrace(milliseconds: UInt64) -> KhoClient {
         guard let text = requester.caller?.text, text != Bind.anonymous else { return self }
         return KhoClient(sharing: self, caller: CallerToken(.token(text), graceMilliseconds: milliseconds))

@@ -14,6 +14,6 @@ package enum Feature {
     package static let wideSearch: UInt64 = 32
     /// `Write.skipsUnchanged`.
     package static let skipUnchanged: UInt64 = 64
-    /// All features that this build knows.
+    /// All features that this build knows. Nodes of the last release have them too, so `KhoClient` requires them.
     package static let all = watch | orderAndGroups | erasure | questions | alphabet | wideSearch | skipUnchanged
 }

@@ -3,12 +3,10 @@ import Records
 
 /// What an import needs to know beyond a dataset's description, so that it reads no records but those of its file.
 ///
-///     count u16, writable field u16 … | writes whole u8 | reads more u8 | compares values u8 |
+///     count u16, writable field u16 … | writes whole u8 | reads more u8 | compares values u8, always 1 |
 ///     records left u32, 2^32 − 1 for no limit | version key string16 | count u16, key part u16 … | is empty u8 |
 ///     digits u16 | count u16, digits of a part u16 … | compares by scan u8 | last erasure u64 |
 ///     adds records u8 | agency key string16
-///
-/// Those of 0.7.0 end after the last erasure.
 package struct ImportTerms: Equatable, Sendable {
     /// The fields that the principal may write, in some records at the least.
     package var writable: [FieldID] = []
@@ -18,11 +16,9 @@ package struct ImportTerms: Equatable, Sendable {
     package var addsRecords: Bool = false
     /// Whether it may write, and an export may show it values that it must not write, or withhold some.
     package var readsMore: Bool = false
-    /// Whether the cluster takes `WriteOperation.shownDigest`.
-    package var comparesValues: Bool = false
     /// The personal records that it can still look up today; nil without a limit.
     package var recordsLeft: UInt32?
-    /// The secret of the versions in its workbooks of 0.7.0. Only principals of its agency that see the same have it.
+    /// A keyed digest of what it sees, which shows whether its rights have changed between two descriptions.
     package var versionKey: [UInt8] = []
     /// The secret of the versions in its workbooks. It depends only on the dataset and the agency.
     package var agencyKey: [UInt8] = []
@@ -48,7 +44,7 @@ package struct ImportTerms: Equatable, Sendable {
         write(writable.map(\.rawValue))
         out.write(writesWhole)
         out.write(readsMore)
-        out.write(comparesValues)
+        out.write(true)
         out.write(recordsLeft ?? .max)
         out.write16(versionKey)
         write(keyParts.map(\.rawValue))
@@ -65,7 +61,7 @@ package struct ImportTerms: Equatable, Sendable {
         writable = try reader.readNumbers().map { FieldID($0) }
         writesWhole = try reader.readBool()
         readsMore = try reader.readBool()
-        comparesValues = try reader.readBool()
+        guard try reader.readBool() else { throw .invalid(at: reader.position - 1, "values are not compared") }
         let left = try reader.readUInt32()
         recordsLeft = left == .max ? nil : left
         versionKey = try reader.copiedBytes16()
@@ -75,8 +71,8 @@ package struct ImportTerms: Equatable, Sendable {
         digits.parts = try reader.readNumbers().map { Int($0) }
         comparesByScan = try reader.readBool()
         lastErasure = try reader.readUInt64()
-        if !reader.isAtEnd { addsRecords = try reader.readBool() }
-        agencyKey = reader.isAtEnd ? versionKey : try reader.copiedBytes16()
+        addsRecords = try reader.readBool()
+        agencyKey = try reader.copiedBytes16()
         guard (writable + keyParts).allSatisfy({ $0.rawValue <= Limits.fieldID }) else {
             throw .invalid(at: reader.position, "impossible field number")
         }

@@ -68,7 +68,7 @@ package struct Welcome: WireMessage {
     package var clusterID: ClusterID
     /// The node's wall clock, milliseconds since 1970.
     package var time: Int64
-    /// Where clients reach the cluster's query nodes, `host:port`. Nodes of the first release say nothing of it.
+    /// Where clients reach the cluster's query nodes, `host:port`.
     package var queryNodes: [String]
     /// Whether the node is impaired or knows no leader, so that no client should leave another node for it.
     package var isImpaired: Bool = false

@@ -9,7 +9,7 @@ package struct Describe: WireMessage {
     package var code: String
     /// Of all of them, those with a larger number.
     package var after: DatasetID
-    /// Asks for the one dataset's `ImportTerms`, by a further byte 1. Nodes up to release 0.6.0 ignore it.
+    /// Asks for the one dataset's `ImportTerms`, by a further byte 1.
     package var isForImport: Bool = false
     /// Why the client has refused a call by its description of the one dataset.
     package var missing: MissingRight?
@@ -73,23 +73,23 @@ public struct DatasetDescription: Equatable, Sendable {
     public var owner: String
     /// What the record's key is called.
     public var keyName: String
-    /// The key's heading for people; nil where that is its name. Sent after the datasets, from release 0.4.0 on.
+    /// The key's heading for people; nil where that is its name. Sent after the datasets.
     public var keyTitle: String?
     public var sharing: SharingClass
     public var actions: DatasetActions
     /// The visible schema with the fields that may only be written, ascending by field number.
     public var schema: Schema
-    /// Fields that the principal may write and not read: withheld in every record. Told behind the datasets, and unknown of a node of release 0.1.0.
+    /// Fields that the principal may write and not read: withheld in every record. Sent after the datasets.
     public var writeOnly: [FieldID]
     /// What pauses keep out of `actions` and `schema`, in the order in which it comes back.
     package var pausedRights: [PausedRights] = []
-    /// Whether the keys are personal or sensitive. Nodes up to release 0.4.0 do not tell it.
+    /// Whether the keys are personal or sensitive.
     package var hasPersonalKey: Bool = false
     /// What `fold()` means in its queries. Equality ignores it, since no field and no right depends on it.
     package var folding: Folding = .one
     /// Nil unless they were asked for. Equality ignores them.
     package var importTerms: ImportTerms?
-    /// Told behind the datasets too, and unknown of a node of release 0.1.0.
+    /// Sent after the datasets.
     public var summary: DatasetSummary?
     /// The policy index of the answer that it came in, for `WriteOptions.describedAt`. Equality ignores it.
     public var describedAt = LogIndex(0)
@@ -170,7 +170,7 @@ extension ByteReader {
 }
 
 extension Description {
-    /// What stands behind the datasets, which a reader of an earlier release ignores.
+    /// What follows the datasets. Empty lists at the end are left out.
     fileprivate func encodeRest(into out: inout ByteWriter) {
         if let lapse, datasets.isEmpty {
             // The six lists, which are empty without a dataset.
@@ -304,8 +304,7 @@ package struct Description: WireMessage {
     package var datasets: [DatasetDescription]
     /// The list goes on: ask again with the last number as `after`.
     package var more: Bool
-    /// Why the one dataset that was asked for is no longer shown. Nil for a principal that never had a right to it, and
-    /// from nodes up to release 0.5.0.
+    /// Why the one dataset that was asked for is no longer shown. Nil for a principal that never had a right to it.
     package var lapse: AgreementLapse?
 
     package init(info: ReplyInfo, datasets: [DatasetDescription], more: Bool = false) {

@@ -146,7 +146,7 @@ private func wireSeeds() throws -> [[UInt8]] {
         try frame(Counted(info: info, records: 3, groups: [Value.null, .bool(true), .string("x")].map { .init(value: $0, records: 1) })),
         try frame(Description(info: info, datasets: [described])),
         try frame(Write(batch: [undo, .erasure(of: [66], in: DatasetID(7))], preamble: preamble, session: SessionID(4), sequence: 7)),
-        try frame(WireError.erasureNeedsLevel), try frame(Description(info: info, datasets: [importable])),
+        try frame(WireError.awaitsUpgrade), try frame(Description(info: info, datasets: [importable])),
         try frame(Write(batch: [compared], preamble: preamble, session: SessionID(4), sequence: 8)),
     ]
 }

@@ -120,10 +120,9 @@ extension ClientTests {
             }
         }
 
-        /// Nodes before release 0.4.0 do not refuse a write by old names.
-        @Test(arguments: [true, false]) func writesFollowAName(_ nodeChecks: Bool) async throws {
+        @Test func writesFollowAName() async throws {
             try await naming.run { [naming] seen, connection in
-                if nodeChecks, (try? seen.write().describedAt) != naming.info.policyIndex {
+                if (try? seen.write().describedAt) != naming.info.policyIndex {
                     return connection.send(WireError.catalogueChanged, seen.stream)
                 }
                 connection.send(Written(info: naming.info, index: LogIndex(50)), seen.stream)
@@ -132,7 +131,7 @@ extension ClientTests {
                 naming.movePhone()
                 for _ in 0..<2 { try await client.dataset("danh-ba").put("a", ["phone": "1"]) }
                 let fields = try node.seen(.put).map { try $0.write().operations[0].fields[0].id.rawValue }
-                #expect(fields == (nodeChecks ? [1, 1, 2, 2] : [1, 1, 2]))
+                #expect(fields == [1, 1, 2, 2])
             }
         }
 

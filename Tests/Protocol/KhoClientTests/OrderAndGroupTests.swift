@@ -72,55 +72,22 @@ extension ClientTests {
             }
         }
 
-        @Test func anOlderNodeGetsNoOrderAndNoGroup() async throws {
-            let node = try await ScriptedNode.start(.init(features: Feature.watch))
+        @Test func aNodeThatLacksAFeatureGetsNoRequest() async throws {
+            let node = try await ScriptedNode.start(.init(features: Feature.all & ~Feature.orderAndGroups))
             let client = try client(node)
-            let ordered = await #expect(throws: KhoError.self) {
-                for try await _ in client.scan(dataset, order: "phone") {}
-            }
-            let grouped = await #expect(throws: KhoError.self) { try await client.countBy("phone", in: dataset) }
-            #expect(ordered == grouped && grouped?.description.contains(/^KHO-1010.*truy-van-1.*upgrade/) == true)
+            let error = await #expect(throws: KhoError.self) { try await client.countBy("phone", in: dataset) }
+            #expect(error?.description.contains(/^KHO-1010.*truy-van-1.*upgrade/) == true)
             #expect(node.seen.isEmpty)
             client.close()
             await node.stop()
         }
 
-        @Test func anOlderNodeIsNotAskedForTheAlphabet() async throws {
-            let node = try await ScriptedNode.start(.init(features: Feature.all & ~Feature.alphabet))
+        @Test func aClusterThatAwaitsItsUpgradeNamesTheRemedy() async throws {
+            let node = try await ScriptedNode.start(.init(binds: false, bindRefusal: .awaitsUpgrade))
             let client = try client(node)
-            let error = await #expect(throws: KhoError.self) {
-                for try await _ in client.scan(dataset, order: "VI (name) DESC") {}
-            }
-            #expect(error?.description.contains(/^KHO-1010.*truy-van-1.*alphabet: upgrade/) == true)
-            #expect(node.seen.isEmpty)
-            client.close()
-            await node.stop()
-        }
-
-        @Test(arguments: [Feature.all, Feature.all & ~Feature.questions])
-        func aRefusedFilterSaysWhatAnOlderNodeLacks(_ features: UInt64) async throws {
-            var behaviour: ScriptedNode.Behaviour = .init(features: features)
-            behaviour.script = { seen, connection in
-                connection.send(WireError(.invalidCondition, position: 5), seen.stream)
-            }
-            let node = try await ScriptedNode.start(behaviour)
-            let (client, selection) = (try client(node), Selection(filter: "name CONTAINS WORDS 'an'"))
-            let scanned = await #expect(throws: KhoError.self) { for try await _ in client.scan(dataset, selection) {} }
-            let counted = await #expect(throws: KhoError.self) { try await client.count(dataset, selection) }
-            #expect(scanned == counted)
-            #expect(counted?.description.contains(/^KHO-3003.*truy-van-1.*upgrade/) == (features != Feature.all))
-            client.close()
-            await node.stop()
-        }
-
-        @Test func anOlderNodeGetsNoErasure() async throws {
-            var older: ScriptedNode.Behaviour = .init(features: Feature.watch | Feature.orderAndGroups)
-            older.script = { seen, connection in connection.send(SessionOpened(session: SessionID(1)), seen.stream) }
-            let node = try await ScriptedNode.start(older)
-            let client = try client(node)
-            let error = await #expect(throws: KhoError.self) { try await client.erase([65], in: dataset) }
-            #expect(error?.description.contains(/^KHO-1010.*cannot erase/) == true)
-            #expect(node.seen(.delete).isEmpty)
+            let error = await #expect(throws: KhoError.self) { try await client.probe(.linearizable) }
+            #expect(error?.awaitsUpgrade == true)
+            #expect(error?.description.contains("kho cluster upgrade") == true)
             client.close()
             await node.stop()
         }

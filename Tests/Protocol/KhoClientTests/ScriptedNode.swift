@@ -34,9 +34,12 @@ final class ScriptedNode: Sendable {
         var handles = 1_024
         var answersPings = true
         var binds = true
+        /// Its answer to BIND if it does not bind.
+        var bindRefusal = WireError(.unauthenticated)
         /// Those that it knows.
         var features = Feature.all
         var name = "truy-van-1"
+        var nodeVersion = "1"
         var clusterID = ClusterID(high: 1, low: 2)
         var isImpaired = false
         var greets = true
@@ -173,7 +176,7 @@ private final class NodeHandler: ChannelInboundHandler {
             var welcome =
                 Welcome(
                     features: state.features & node.behaviour.features,
-                    requestsInFlight: UInt32(node.behaviour.requestsInFlight), handles: UInt32(node.behaviour.handles), node: node.behaviour.name, nodeVersion: "1",
+                    requestsInFlight: UInt32(node.behaviour.requestsInFlight), handles: UInt32(node.behaviour.handles), node: node.behaviour.name, nodeVersion: node.behaviour.nodeVersion,
                     clusterName: Certificates.cluster,
                     clusterID: node.behaviour.clusterID, time: 0)
             welcome.isImpaired = node.behaviour.isImpaired
@@ -181,7 +184,7 @@ private final class NodeHandler: ChannelInboundHandler {
             if node.behaviour.greets { send(welcome, 0, false) }
         case .bind where body == [0, 0]:
             guard node.behaviour.binds, let handle = state.giveHandle() else {
-                return send(WireError(.unauthenticated), header.stream, true)
+                return send(node.behaviour.bindRefusal, header.stream, true)
             }
             send(Bound(handle: handle, principal: "consumer/so-y-te/benh-vien"), header.stream, true)
         case .ping:

@@ -6,17 +6,6 @@ import Testing
 
 extension ClientTests {
     @Suite struct StewardTests {
-        @Test func anOlderNodeIsToldApartFromABrokenProtocol() async throws {
-            let node = try await ScriptedNode.start(
-                .init { seen, connection in connection.send(WireError(.unknownOpcode), seen.stream) })
-            let client = try client(node)
-            let error = await failure { () async throws(KhoError) in try await client.steward(.catalogue) }
-            let detail = "this node does not serve stewards yet: upgrade the cluster"
-            #expect(error == .node(WireError(.unsupported, detail: detail)))
-            client.close()
-            await node.stop()
-        }
-
         @Test func anErasureIsArchivedWhenEveryArchiveHasIt() {
             func isArchived(_ member: Document, silent: Document = []) -> Bool? {
                 KhoClient.isArchived(LogIndex(9), by: ["members": [["name": "q1"], member], "silent": silent])

@@ -154,17 +154,13 @@ extension ClientTests {
         }
 
         @Test func whatCannotBeFollowedIsNotSent() async throws {
-            var old = watched()
-            old.features = 0
-            let node = try await ScriptedNode.start(old)
+            let node = try await ScriptedNode.start(watched())
             let client = try client(node)
             func refusal(_ position: [UInt8] = [], wait: Duration = .zero, rows: Int? = nil) async -> String {
                 await failure { () throws(KhoError) in
                     try await client.changes(of: dataset, since: position, wait: wait, rows: rows)
                 }?.description ?? ""
             }
-            #expect(await refusal().hasPrefix("KHO-1010"))
-            #expect(await refusal().contains("node truy-van-1 has version 1"))
             for wait in [Duration.milliseconds(25_001), .seconds(-1)] {
                 #expect(await refusal(wait: wait).hasPrefix("a wait is 0 to 25 s"))
             }

@@ -13,8 +13,7 @@ import Wire
         return out.bytes
     }
 
-    /// Older clients read the six empty lists and ignore the rest. Older nodes end the body before them.
-    @Test(arguments: AgreementLapse.allCases) func itFollowsWhatOlderClientsRead(_ lapse: AgreementLapse) throws {
+    @Test(arguments: AgreementLapse.allCases) func itFollowsSixEmptyLists(_ lapse: AgreementLapse) throws {
         var lapsed = empty
         lapsed.lapse = lapse
         let rest: [UInt8] = [UInt8](repeating: 0, count: 12) + [lapse.rawValue]

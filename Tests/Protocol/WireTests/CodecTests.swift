@@ -139,8 +139,6 @@ import Testing
     @Test func malformedFramesGetTheirError() throws {
         for json in try Vectors.codec("malformed") {
             let description = try json["description"].text
-            // That is a group by int64, which nodes send only to clients that name bit 3 of `features`.
-            if description == "7d58b86: a group of a kind that none can have" { continue }
             #expect(try outcome(of: try json["hex"].hex) == json["error"].text, "\(description)")
         }
     }

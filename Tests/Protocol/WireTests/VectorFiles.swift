@@ -65,49 +65,41 @@ enum JSON: Decodable, Sendable {
 
 struct VectorError: Error { let what: String }
 
-/// The vectors of the current specification, and those of every release, which never change: `Tests/Released/COMMIT/vectors`.
+/// The vectors of the current specification, and those of the last release, which never change.
 enum Vectors {
     static let folder = tests.appendingPathComponent("Vectors")
     private static let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
         .deletingLastPathComponent()
 
-    /// The releases, by their commits.
-    static let releases = names(in: tests.appendingPathComponent("Released")).filter {
-        FileManager.default.fileExists(atPath: released($0).path)
-    }
-
-    private static func released(_ release: String) -> URL { tests.appendingPathComponent("Released/\(release)/vectors") }
+    /// The last release's commit.
+    private static let release = "edef6791"
+    private static let released = tests.appendingPathComponent("Released/\(release)/vectors")
 
     private static func names(in folder: URL) -> [String] {
         ((try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []).sorted()
     }
 
-    /// The vectors of this name. A release's descriptions begin with its commit; one that had no such file has none.
+    /// The vectors of this name. The release's descriptions begin with its commit.
     static func codec(_ name: String) throws -> [JSON] {
         func read(_ folder: URL) throws -> [JSON] {
             try JSONDecoder().decode([JSON].self, from: Data(contentsOf: folder.appendingPathComponent("codec/\(name).json")))
         }
         return try read(folder)
-            + releases.flatMap { release -> [JSON] in
-                guard names(in: released(release).appendingPathComponent("codec")).contains("\(name).json") else { return [] }
-                return try read(released(release)).map { vector in
-                    guard case var .object(members) = vector else { throw VectorError(what: "no object: \(vector)") }
-                    members["description"] = .string("\(release): \(try vector["description"].text)")
-                    return .object(members)
-                }
+            + read(released).map { vector in
+                guard case var .object(members) = vector else { throw VectorError(what: "no object: \(vector)") }
+                members["description"] = .string("\(release): \(try vector["description"].text)")
+                return .object(members)
             }
     }
 
-    /// Names of the scripts; those of a release begin with its commit: `161b7b3/node-greeting.txt`.
+    /// Names of the scripts; those of the release begin with its commit: `edef6791/node-greeting.txt`.
     static let sessions =
         names(in: folder.appendingPathComponent("session")).filter { $0.hasSuffix(".txt") }
-        + releases.flatMap { release in
-            names(in: released(release).appendingPathComponent("session")).map { "\(release)/\($0)" }
-        }
+        + names(in: released.appendingPathComponent("session")).map { "\(release)/\($0)" }
 
     static func session(_ name: String) throws -> [String] {
         let parts = name.split(separator: "/").map(String.init)
-        let folder = parts.count == 2 ? released(parts[0]) : folder
+        let folder = parts.count == 2 ? released : folder
         return try String(contentsOf: folder.appendingPathComponent("session/\(parts.last ?? "")"), encoding: .utf8)
             .split(separator: "\n").map(String.init).filter { !$0.hasPrefix("#") }
     }

@@ -63,7 +63,7 @@ extension KhoClient {
     }
 
     /// The cache key of a dataset. Asks the node only if the caller's token is new to the connection.
-    func descriptionKey(_ code: String, by end: MonotonicTime) async throws(KhoError) -> Descriptions.Key {
+    private func descriptionKey(_ code: String, by end: MonotonicTime) async throws(KhoError) -> Descriptions.Key {
         let principal = requester.caller == nil ? "" : try await bound(by: end).principal
         return Descriptions.Key(principal: Array(principal.utf8), code: Array(code.utf8))
     }

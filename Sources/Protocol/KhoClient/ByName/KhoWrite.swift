@@ -104,9 +104,6 @@ extension KhoClient {
         }
         var known: [DatasetDescription] = []
         for code in codes { known.append(try await keptDescription(code, .linearizable, by: end, context: context)) }
-        // Taken now: after the write nothing may fail.
-        var keys: [Descriptions.Key] = []
-        for code in codes { keys.append(try await descriptionKey(code, by: end)) }
         while true {
             let refusal: KhoError
             do throws(KhoError) {
@@ -114,10 +111,7 @@ extension KhoClient {
                 for (write, index) in zip(writes, indexes) { operations.append(try write.operation(by: known[index])) }
                 var options = WriteOptions(context: context, deadline: end.timeLeft)
                 options.describedAt = known.map(\.describedAt).min() ?? LogIndex(0)
-                let reply = try await send(operations, options)
-                // A node before release 0.4.0 refuses nothing: there the next write at least has the new names.
-                if reply.info.policyIndex > options.describedAt { for key in keys { keptDescriptions[key] = nil } }
-                return reply.value
+                return try await send(operations, options).value
             } catch { refusal = error.naming(indexes.map { known[$0] }) }
             guard refusal.isCatalogueChanged || refusal.mayComeFromOldNames else { throw refusal }
             if refusal.isCatalogueChanged { try await attempt.waitOrThrow(.timedOut) }

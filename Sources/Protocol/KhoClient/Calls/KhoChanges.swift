@@ -156,11 +156,4 @@ extension KhoError {
     public var isNoChanges: Bool {
         if case .node(let error) = self { error.number == WireError.noChanges.number } else { false }
     }
-
-    /// The error of a node without `Feature.watch`.
-    static func cannotWatch(_ welcome: Welcome) -> KhoError {
-        let node = "node \(welcome.node) has version \(welcome.nodeVersion)"
-        return .node(
-            WireError(.unsupported, detail: "\(node), which cannot tell changes: upgrade the cluster, or scan"))
-    }
 }

@@ -102,7 +102,7 @@ extension KhoClient {
         try Arguments.check(orderOrGroup: group)
         let preamble = try options.preamble(dataset)
         var attempt = Attempt(deadline: deadline(options.deadline), .always)
-        let answer = try await requester.call(.count, &attempt, isGrouped: !group.isEmpty) { handle in
+        let answer = try await requester.call(.count, &attempt) { handle in
             Count(preamble: preamble.with(handle: handle), selection: selection, token: token, group: group).encodedBody
         }
         return try answer.decoded(as: Counted.self, .counted)

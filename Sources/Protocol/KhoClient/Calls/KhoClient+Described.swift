@@ -8,8 +8,7 @@ extension KhoClient {
     ///
     /// If the catalogue has changed since `dataset` was described, nothing is written: `dataset` is replaced by a new
     /// description and `operations` is called again, until the deadline. So look names up inside `operations`, and keep
-    /// `dataset` for the next write. Nodes before release 0.4.0 do not check: there the first write after a change
-    /// still uses the old names.
+    /// `dataset` for the next write.
     ///
     /// Throws a `KhoError`, or what `operations` throws.
     @discardableResult
@@ -24,12 +23,7 @@ extension KhoClient {
             do {
                 let made = try operations(dataset)
                 (options.describedAt, options.deadline) = (dataset.describedAt, attempts.timeLeft)
-                let reply = try await send(made, options)
-                // On older nodes nothing else shows that the description is outdated.
-                if reply.info.policyIndex > dataset.describedAt {
-                    dataset = (try? await describe(code: dataset.code, deadline: attempts.timeLeft)) ?? dataset
-                }
-                return reply
+                return try await send(made, options)
             } catch let error as KhoError {
                 guard error.isCatalogueChanged, !attempts.isOver else { throw error }
                 guard let newer = try await describe(code: dataset.code, deadline: attempts.timeLeft) else {

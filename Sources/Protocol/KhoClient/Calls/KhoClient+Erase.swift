@@ -5,8 +5,8 @@ import Wire
 extension KhoClient {
     /// Removes the record so that no restoration from the archive and no undo brings it back.
     ///
-    /// Anybody but the dataset's owner gets `DENIED`, and a cluster below level 4 answers `UNSUPPORTED`; nothing is
-    /// deleted then. A missing record is no error, so use the condition `present` to notice a mistyped key.
+    /// Anybody but the dataset's owner gets `DENIED`, and nothing is deleted. A missing record is no error, so use the
+    /// condition `present` to notice a mistyped key.
     /// The archive has the erasure once `awaitArchive` returns true.
     @discardableResult
     public func erase(
@@ -46,14 +46,5 @@ extension KhoClient {
             if member["cannotArchive"]?.bool == true || stored < index.rawValue { return nil }
         }
         return !archiving.isEmpty
-    }
-}
-
-extension Welcome {
-    /// `UNSUPPORTED` for a node without `Feature.erasure`.
-    package var lackOfErasure: KhoError? {
-        guard features & Feature.erasure == 0 else { return nil }
-        let detail: String = "node \(node) has version \(nodeVersion), which cannot erase: upgrade the cluster"
-        return .node(WireError(.unsupported, detail: detail))
     }
 }

@@ -55,10 +55,13 @@ extension KhoClient {
         return try await describe("", dataset, after: DatasetID(0), deadline).datasets.first
     }
 
-    /// The dataset's newest description, with its `importTerms` if the node knows them.
+    /// The dataset's newest description, with its `importTerms`.
     package func describeForImport(_ dataset: DatasetID, deadline: Duration? = nil) async throws(KhoError) -> DatasetDescription {
         let answer = try await describe("", dataset, after: DatasetID(0), deadline, isForImport: true)
         guard let found = answer.datasets.first else { throw .node(WireError(.denied)) }
+        guard found.importTerms != nil else {
+            throw .node(WireError(.unsupported, detail: "the node tells no terms for an import: upgrade the cluster"))
+        }
         return found
     }
 

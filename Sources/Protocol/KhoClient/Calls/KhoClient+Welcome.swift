@@ -7,13 +7,17 @@ extension KhoClient {
         try await connector.connection(by: deadline(nil)).welcome
     }
 
-    /// The bits of `Feature` that the connected node has, to offer only what it can answer. Connects if need be.
-    package func features(deadline: Duration? = nil) async throws(KhoError) -> UInt64 {
-        try await connector.connection(by: self.deadline(deadline)).welcome.features
-    }
-
     /// The node's clock when it greeted this client, in milliseconds since 1970; connects if need be.
     package func nodeTime() async throws(KhoError) -> Int64 {
         try await connector.connection(by: .after(settings.deadline)).welcome.time
+    }
+}
+
+extension Welcome {
+    /// `UNSUPPORTED` for a node that lacks a feature, and would misread some requests; nil for any other.
+    var lackOfFeatures: WireError? {
+        guard features & Feature.all != Feature.all else { return nil }
+        let detail = "node \(node) has version \(nodeVersion), which lacks features that this client needs"
+        return WireError(.unsupported, detail: detail + ": upgrade the cluster")
     }
 }

@@ -76,7 +76,6 @@ extension KhoClient {
     ) async throws(KhoError) -> Written {
         try Arguments.check(operations)
         try Arguments.check(options.context)
-        let concernsErasure: Bool = operations.contains { $0.concernsErasure }
         var attempt = Attempt(deadline: deadline(options.deadline), .sameSequence)
         while true {
             let session = try await writeSession(attempt)
@@ -84,7 +83,7 @@ extension KhoClient {
             defer { session.end(ticket) }
             let ended: KhoError
             do throws(KhoError) {
-                let answer = try await requester.call(opcode, &attempt, concernsErasure: concernsErasure) { handle in
+                let answer = try await requester.call(opcode, &attempt) { handle in
                     let preamble = RequestPreamble(handle: handle, context: options.context)
                     var write = Write(batch: operations, preamble: preamble, session: ticket.session, sequence: ticket.sequence)
                     (write.opcode, write.describedAt) = (opcode, options.describedAt)

@@ -201,7 +201,6 @@ private final class ScanCursor {
         try Arguments.check(orderOrGroup: scan.order)
         let preamble = try scan.options.preamble(scan.dataset)
         let connection = try await scan.client.requester.connection(&attempt)
-        if !scan.order.isEmpty { try connection.welcome.require(order: scan.order) }
         let credit = scan.keepsRights ? 1 : scan.client.settings.scanCredit
         let request = Scan(
             preamble: preamble.with(handle: connection.handle), selection: scan.selection,

@@ -73,7 +73,7 @@ extension ConnectionHandler {
             let error = try WireError(decoding: body)
             // The next call asks with BIND whom the token stands for now.
             if let handle = request.handle, error.code == .unknownHandle || error.code == .unauthenticated { callers.remove(handle) }
-            request.finish(.error(welcome?.explaining(error) ?? error))
+            request.finish(.error(error))
             return finish(stream)
         }
         guard opcode == .scanBatch else {

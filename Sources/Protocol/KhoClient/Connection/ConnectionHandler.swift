@@ -155,6 +155,7 @@ final class ConnectionHandler: ChannelInboundHandler {
 
     private func greeted(_ welcome: Welcome) throws(DecodingError) {
         if let code = state.welcomed(welcome) { return close(DialError(WireError(code))) }
+        if dialling.port == .client, let error = welcome.lackOfFeatures { return close(DialError(error)) }
         self.welcome = welcome
         pending = [PendingRequest?](repeating: nil, count: state.capacity + 1)
         guard dialling.port == .client else { return becomeReady(Bound(handle: 0, principal: "")) }

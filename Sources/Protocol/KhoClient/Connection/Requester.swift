@@ -60,20 +60,11 @@ final class Requester: Sendable {
     }
 
     /// Sends until there is an answer. `body` makes the request's body for the connection's handle.
-    ///
-    /// - Parameter isGrouped: the body has a group, so it is not sent to a node that would ignore it.
-    /// - Parameter concernsErasure: likewise, since an older node would close the connection.
     func call(
-        _ opcode: Opcode, _ attempt: inout Attempt, isGrouped: Bool = false, concernsErasure: Bool = false,
-        body: @Sendable (UInt32) -> [UInt8]
+        _ opcode: Opcode, _ attempt: inout Attempt, body: @Sendable (UInt32) -> [UInt8]
     ) async throws(KhoError) -> Answer {
         while true {
             let connection = try await connection(&attempt)
-            if opcode == .watch, connection.welcome.features & Feature.watch == 0 {
-                throw .cannotWatch(connection.welcome)
-            }
-            if isGrouped { try connection.welcome.requireOrderAndGroups() }
-            if concernsErasure, let error = connection.welcome.lackOfErasure { throw attempt.verdict(error) }
             let outcome = await connection.send(opcode, body: body(connection.handle), for: caller, deadline: attempt.deadline)
             if case let .answer(answer) = outcome { return answer }
             try await recover(from: outcome, on: connection, &attempt)
@@ -83,10 +74,14 @@ final class Requester: Sendable {
     /// A connection, however many rounds it takes until the deadline.
     func connection(_ attempt: inout Attempt) async throws(KhoError) -> Connection {
         if let caller, !caller.isPresentable { throw attempt.verdict(.node(WireError(.unauthenticated))) }
+        var refusal: KhoError?
         while true {
             let failure: KhoError
             do throws(KhoError) { return try await connector.connection(by: attempt.deadline) } catch { failure = error }
+            // A node's reason tells more than the timeout of the last round.
+            if failure == .timedOut, let refusal { throw attempt.verdict(refusal) }
             guard case .unreachable = failure else { throw attempt.verdict(failure) }
+            refusal = failure.isRefusedByANode ? failure : nil
             try await attempt.waitOrThrow(failure)
         }
     }

@@ -70,3 +70,14 @@ extension WireError {
     /// The cause that `detail` names; nil if the error's number says all that is known.
     package var cause: ErrorCause? { ErrorCause(code: code, detail: detail) }
 }
+
+extension KhoError {
+    /// Whether a node has refused the call, or its connection, because the cluster is below `Level.oldestServed`.
+    package var awaitsUpgrade: Bool {
+        switch self {
+        case .node(let error): error == .awaitsUpgrade
+        case .unreachable(let reasons): reasons.contains { $0.contains(WireError.awaitsUpgrade.detail) }
+        default: false
+        }
+    }
+}

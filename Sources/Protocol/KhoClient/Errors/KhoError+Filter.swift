@@ -29,17 +29,3 @@ extension KhoError {
     /// The length of a citation, enough to find the fault. The Java and Python clients cite as much.
     private static let pieceScalarsMax = 64
 }
-
-extension Welcome {
-    /// Adds to the refusal of a filter what a node without `Feature.questions` lacks. That node sees a syntax error.
-    func explaining(_ error: WireError) -> WireError {
-        guard features & Feature.questions == 0, error.code == .invalidCondition, error.position != nil else {
-            return error
-        }
-        var error: WireError = error
-        let (reason, version): (String, String) = (error.detail.isEmpty ? "syntax error" : error.detail, nodeVersion)
-        error.detail =
-            "\(reason); node \(node) has version \(version): upgrade it to filter by words, BETWEEN or the key"
-        return error
-    }
-}

@@ -1,4 +1,3 @@
-import Records
 import Wire
 
 extension KhoError {
@@ -19,21 +18,4 @@ extension KhoError {
         WireError(
             .invalidToken,
             detail: "the dataset's fields or the caller's rights changed during an ordered scan: begin it again"))
-}
-
-extension Welcome {
-    /// Throws `UNSUPPORTED` for a node that does not know this order.
-    func require(order: String) throws(KhoError) {
-        try requireOrderAndGroups()
-        guard features & Feature.alphabet == 0, WrittenOrder(order).isAlphabetical else { return }
-        let detail = "node \(node) has version \(nodeVersion), which cannot order by the alphabet: upgrade the cluster"
-        throw .node(WireError(.unsupported, detail: detail))
-    }
-
-    /// Throws `UNSUPPORTED` for a node without `Feature.orderAndGroups`, which would ignore an order or a group.
-    func requireOrderAndGroups() throws(KhoError) {
-        guard features & Feature.orderAndGroups == 0 else { return }
-        let detail = "node \(node) has version \(nodeVersion), which cannot order or group: upgrade the cluster"
-        throw .node(WireError(.unsupported, detail: detail))
-    }
 }

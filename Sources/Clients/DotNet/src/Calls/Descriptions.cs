@@ -52,6 +52,4 @@ internal sealed class Descriptions
         if (_cache.Count >= Limits.CacheEntries) _cache.TryRemove(_cache.First());
         return _cache[(call.Principal, code)] = new(answer.Datasets[0], call.Principal, answer.Info.PolicyIndex);
     }
-
-    public void Forget(Described outdated) => _cache.TryRemove((outdated.Principal, outdated.Dataset.Code), out _);
 }

@@ -30,12 +30,12 @@ internal static class Requester
                 connection ??=
                     await call.Client.Connector.GetAsync(call.Deadline, call.Cancellation).ConfigureAwait(false);
                 call.Node = connection.Address;
+                connection.Welcome.RequireFeatures();
                 var bound = exchange?.Bound
                     ?? await connection.Handles.GetAsync(call.Token, call.Cancellation).ConfigureAwait(false);
                 call.Principal = bound.Principal;
                 if (request is null) return default;
 
-                connection.Welcome.Require(request.Needs);
                 exchange ??= await connection
                     .SendAsync(request.Opcode, request.Encode(bound.Handle), bound, call.Cancellation)
                     .ConfigureAwait(false);

@@ -50,11 +50,6 @@ internal sealed class Writing(Call call, KhoWrite[] writes)
         {
             var request = Request.Write(new(call.Context), ticket.Session, ticket.Sequence, operations, describedAt);
             var written = Written.Read((await call.SendAsync(request).ConfigureAwait(false)).Body);
-            // A node before release 0.4.0 accepts outdated names. At least the next write then has the new ones.
-            if (written.Info.PolicyIndex > describedAt)
-            {
-                foreach (var described in _described.Values) call.Client.Descriptions.Forget(described);
-            }
             return written.Index;
         }
         catch (KhoException refusal) when (refusal.Error.Class == ErrorClass.SessionEnded)

@@ -67,7 +67,7 @@ internal sealed class Exchange
         // While frames are ready, the caller runs in the continuation of an old link, which must not keep them all.
         (_head, link.Next) = (link.Next, null);
         return link.Frame.Opcode == Opcode.Error
-            ? throw new KhoException(Connection.Welcome.Explain(ErrorBody.Read(new BodyReader(link.Frame.Body))))
+            ? throw new KhoException(ErrorBody.Read(new BodyReader(link.Frame.Body)))
             : link.Frame.Body;
     }
 

@@ -12,18 +12,13 @@ internal sealed record Welcome(
         body.String16(), new Guid(body.Take(16).Span, bigEndian: true), body.I64(),
         body.OptionalList(2, list => list.String16()), body.HasMore && body.U8() == 1);
 
-    /// <summary>Throws UNSUPPORTED if the node lacks one of these features.</summary>
-    public void Require(Features needed)
+    /// <summary>Throws UNSUPPORTED if the node lacks a feature, and would misread some requests.</summary>
+    public void RequireFeatures()
     {
-        if (Features.HasFlag(needed)) return;
+        if (Features.HasFlag(Features.All)) return;
         throw Errors.Unsupported(
-            $"node {Node} has version {NodeVersion}, which lacks {needed & ~Features}: upgrade the cluster");
+            $"node {Node} has version {NodeVersion}, which lacks features that this client needs: upgrade the cluster");
     }
-
-    /// <summary>Adds advice to a refused filter, since an older node takes newer syntax for a mistake.</summary>
-    public ErrorBody Explain(ErrorBody error) => error.Position is null || Features.HasFlag(Features.Words)
-        ? error
-        : error.Adding($"node {Node} has version {NodeVersion}: upgrade it to filter by words, BETWEEN or the key");
 }
 
 /// <summary>BOUND. The handle ends at <c>Ends</c>, in milliseconds since 1970, unless that is 0.</summary>

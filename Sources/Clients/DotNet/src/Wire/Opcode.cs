@@ -36,7 +36,7 @@ internal enum Opcode : byte
     Error = 0xFF,
 }
 
-/// <summary>The bits of HELLO and WELCOME that this client knows.</summary>
+/// <summary>The bits of HELLO and WELCOME that this client needs.</summary>
 [Flags]
 internal enum Features : ulong
 {

@@ -5,8 +5,7 @@ namespace Kho.Wire;
 /// <summary>A request that can be sent on any connection (protocol, section 8).</summary>
 /// <param name="Opcode">Its kind.</param>
 /// <param name="WriteBody">Writes what follows the handle. It is called for each attempt.</param>
-/// <param name="Needs">Features without which a node would misread the request.</param>
-internal sealed record Request(Opcode Opcode, Action<BodyWriter> WriteBody, Features Needs = Features.None)
+internal sealed record Request(Opcode Opcode, Action<BodyWriter> WriteBody)
 {
     public static Request OpenSession { get; } = new(Opcode.OpenSession, _ => { });
 
@@ -53,7 +52,7 @@ internal sealed record Request(Opcode Opcode, Action<BodyWriter> WriteBody, Feat
 
     public static Request Count(Preamble preamble, Selection selection, ReadOnlyMemory<byte> token, string group)
     {
-        return new(Opcode.Count, WriteCount, group.Length > 0 ? Features.OrdersAndGroups : Features.None);
+        return new(Opcode.Count, WriteCount);
 
         void WriteCount(BodyWriter body)
         {
@@ -66,9 +65,7 @@ internal sealed record Request(Opcode Opcode, Action<BodyWriter> WriteBody, Feat
         Preamble preamble, Selection selection, uint limit, ReadOnlyMemory<byte> token, string order,
         ushort batchRecords = 0, ushort credit = Limits.ScanCredit)
     {
-        var needs = order.Length > 0 ? Features.OrdersAndGroups : Features.None;
-        if (order.Replace(" ", "").StartsWith("vi(", StringComparison.OrdinalIgnoreCase)) needs |= Features.Alphabet;
-        return new(Opcode.Scan, WriteScan, needs);
+        return new(Opcode.Scan, WriteScan);
 
         void WriteScan(BodyWriter body)
         {
@@ -82,7 +79,7 @@ internal sealed record Request(Opcode Opcode, Action<BodyWriter> WriteBody, Feat
         Preamble preamble, byte[] prefix, bool fromNow, Func<int> waitMilliseconds, int rows,
         ReadOnlyMemory<byte> position)
     {
-        return new(Opcode.Watch, WriteWatch, Features.Watch);
+        return new(Opcode.Watch, WriteWatch);
 
         void WriteWatch(BodyWriter body) =>
             preamble.Write(body).Bytes16(prefix).Bool(fromNow).U16(waitMilliseconds()).U16(rows).Bytes16(position.Span);
@@ -97,8 +94,7 @@ internal sealed record Request(Opcode Opcode, Action<BodyWriter> WriteBody, Feat
             OperationKind.Update => Opcode.Update,
             _ => Opcode.Delete,
         };
-        var erases = operations.Any(operation => operation.Kind == OperationKind.Erase);
-        return new(opcode, WriteOperations, erases ? Features.Erasure : Features.None);
+        return new(opcode, WriteOperations);
 
         void WriteOperations(BodyWriter body)
         {

@@ -122,13 +122,10 @@ internal static class RetryTests
         foreach (var call in waiting) await Check.ThrowsAsync<ObjectDisposedException>(call);
     }
 
-    public static async Task AnOldNodeGetsNoRequestThatItWouldMisread()
+    public static async Task ANodeThatLacksAFeatureGetsNoRequest()
     {
         using var test = new Fixture();
-        test.Node.Features = Features.None;
-        await Check.FailsAsync(KhoErrorCode.Unsupported, test.Client.EraseAsync("shops", "1"));
-        await Check.FailsAsync(KhoErrorCode.Unsupported, test.ScanAsync(new() { Order = "name" }));
+        test.Node.Features = Features.All & ~Features.OrdersAndGroups;
         await Check.FailsAsync(KhoErrorCode.Unsupported, test.Client.CountByAsync("shops", "name"));
-        await Check.FailsAsync(KhoErrorCode.Unsupported, test.Client.GetChangesAsync("shops"));
     }
 }

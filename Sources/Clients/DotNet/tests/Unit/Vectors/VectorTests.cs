@@ -2,7 +2,7 @@ using System.Text.Json.Nodes;
 
 namespace Kho.Tests;
 
-/// <summary>The vectors of Tests/Vectors and of every release. Requests are encoded, and answers decoded.</summary>
+/// <summary>The vectors of Tests/Vectors and of the last release. Requests are encoded, and answers decoded.</summary>
 internal static class VectorTests
 {
     public static async Task Frames()
@@ -26,8 +26,6 @@ internal static class VectorTests
     {
         foreach (var vector in Vectors("malformed.json"))
         {
-            // Release 0.4.0 has a group by int64 here, which is valid for a client that announces bit 3.
-            if (vector.Text("description") == "a group of a kind that none can have") continue;
             var error = vector.Text("error");
             if (error == "INCOMPLETE")
             {
@@ -147,10 +145,9 @@ internal static class VectorTests
 
     private static List<string> Files(string kind, string pattern)
     {
-        var files = Directory.GetDirectories($"{Program.Checkout}/Tests/Released")
-            .SelectMany(release => Directory.GetDirectories(release, "vectors"))
-            .Append($"{Program.Checkout}/Tests/Vectors")
-            .SelectMany(vectors => Directory.GetFiles($"{vectors}/{kind}", pattern)).ToList();
+        string[] folders = ["Released/edef6791/vectors", "Vectors"];
+        var files = folders
+            .SelectMany(vectors => Directory.GetFiles($"{Program.Checkout}/Tests/{vectors}/{kind}", pattern)).ToList();
         Check.That(files.Count > 0);
         return files;
     }

@@ -17,23 +17,14 @@ final class Answers {
                     in.string16(), in.raw(16), in.i64(), addresses(in), !in.isAtEnd() && in.u8() == 1);
         }
 
-        /** Throws for a node without this feature: orders and groups, the alphabet, erasures, or 0 for none. */
-        void require(long feature) {
-            if ((features & feature) == feature) return;
-            String act = feature == Requests.FEATURE_ERASURE ? "erase"
-                    : feature == Requests.FEATURE_ALPHABET ? "order by the alphabet" : "order or group";
-            throw KhoException.unsupported(
-                    "node " + node + " has version " + nodeVersion + ", which cannot " + act + ": upgrade the cluster");
+        /** Throws for a node that lacks a feature, and would misread some requests. */
+        void requireFeatures() {
+            if ((features & Requests.FEATURES) == Requests.FEATURES) return;
+            throw KhoException.unsupported("node " + node + " has version " + nodeVersion
+                    + ", which lacks features that this client needs: upgrade the cluster");
         }
 
-        /** Reads this node's ERROR. It says what the filters of an older node lack, which sees a syntax error there. */
-        NodeError refusal(Input in) throws Malformed {
-            if ((features & Requests.FEATURE_QUESTIONS) != 0) return new NodeError(in);
-            return new NodeError(in,
-                    "node " + node + " has version " + nodeVersion + ": upgrade it to filter by words, BETWEEN or the key");
-        }
-
-        /** Older nodes end the body before them. */
+        /** The body may end before them. */
         private static List<String> addresses(Input in) {
             List<String> all = new ArrayList<>();
             try {

@@ -13,6 +13,8 @@ final class Attempt {
     private long pause = FIRST_PAUSE_MILLIS;
     /** An attempt was sent of which it is not known whether it took effect. */
     private boolean isUncertain;
+    /** What the last pause followed; null after an answer. */
+    private KhoException lastFailure;
 
     Attempt(Duration allowed) {
         this.allowed = allowed;
@@ -28,6 +30,12 @@ final class Attempt {
     void renew() {
         deadline = System.nanoTime() + allowed.toNanos();
         pause = FIRST_PAUSE_MILLIS;
+        lastFailure = null;
+    }
+
+    /** For the message of a timeout: what a node has said of the attempt before, if it gave a reason. */
+    String earlier() {
+        return lastFailure == null || lastFailure.error.detail.isEmpty() ? "" : "; earlier: " + lastFailure.error;
     }
 
     boolean isUncertain() {
@@ -55,6 +63,7 @@ final class Attempt {
         long wait = Math.max(atLeastMillis, pause / 2 + ThreadLocalRandom.current().nextLong(pause / 2 + 1));
         pause = Math.min(2 * pause, LAST_PAUSE_MILLIS);
         if (deadline - System.nanoTime() < wait * 1_000_000) throw verdict(failure);
+        lastFailure = failure;
         try {
             Thread.sleep(wait);
         } catch (InterruptedException e) {

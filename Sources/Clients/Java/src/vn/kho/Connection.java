@@ -122,6 +122,7 @@ final class Connection {
         if (greeting.version() != 1 || greeting.requestsInFlight() < 1) {
             throw new Malformed(ErrorNumbers.UNSUPPORTED_VERSION, "the node chose version " + greeting.version());
         }
+        greeting.requireFeatures();
         lock.lock();
         try {
             state.welcomed(greeting.requestsInFlight());
@@ -254,10 +255,6 @@ final class Connection {
             throw KhoException.of(new NodeError(ErrorNumbers.TOO_LARGE, 7, NodeError.Retry.NEVER,
                     "the request or its answer is too large", "yêu cầu hoặc kết quả quá lớn"));
         }
-        if (opcode == Opcode.WATCH && (welcome.features() & Requests.FEATURE_WATCH) == 0) {
-            throw KhoException.unsupported("node " + welcome.node() + " has version " + welcome.nodeVersion()
-                    + ", which cannot tell changes: upgrade the cluster, or scan");
-        }
         Pending request = open(opcode == Opcode.SCAN, credit, deadline);
         byte[] frame = Frame.bytes(opcode, request.stream, body);
         post(new Outgoing(frame, request));
@@ -318,7 +315,7 @@ final class Connection {
         if (frame == null) throw new Stopped(Stopped.Why.TIMED_OUT, abandon(request), "no answer before the deadline");
         if (frame.opcode == answer.number) return new Input(frame.body);
         if (frame.opcode != Opcode.ERROR.number) throw Malformed.body("an answer of the kind " + frame.opcode);
-        throw KhoException.of(welcome.refusal(new Input(frame.body)));
+        throw KhoException.of(new NodeError(new Input(frame.body)));
     }
 
     /** Grants a scan another batch. */

@@ -51,11 +51,6 @@ final class Core {
         return last != null ? last : describe(token, context, code, attempt, null);
     }
 
-    /** The next call describes the dataset again. */
-    void forget(String principal, String code) {
-        known.remove(principal + "\n" + code);
-    }
-
     Answers.Description describe(String token, Context context, String code, long after, Attempt attempt) {
         return describe(token, Requests.describe(context, code, after, null), attempt);
     }

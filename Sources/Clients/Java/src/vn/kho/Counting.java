@@ -73,9 +73,8 @@ final class Counting {
 
     private Answers.Counted step(Dataset seen, byte[] token) throws Malformed {
         boolean isGrouped = !group.isEmpty();
-        long feature = isGrouped ? Requests.FEATURE_ORDER_AND_GROUPS : 0;
         Requests.Body body = Requests.count(caller.context, seen.number(), selection, token, group);
         return Answers.Counted.read(
-                caller.core.requester.call(Opcode.COUNT, Opcode.COUNTED, caller.token, attempt, feature, body), isGrouped);
+                caller.core.requester.call(Opcode.COUNT, Opcode.COUNTED, caller.token, attempt, body), isGrouped);
     }
 }

@@ -33,11 +33,6 @@ final class NodeError implements Serializable {
     final String detail;
 
     NodeError(Input in) throws Malformed {
-        this(in, "");
-    }
-
-    /** {@code filterAdvice} is added to the detail if a filter is refused. */
-    NodeError(Input in, String filterAdvice) throws Malformed {
         number = in.u16();
         errorClass = in.u8();
         int advice = in.u8();
@@ -52,9 +47,7 @@ final class NodeError implements Serializable {
         english = in.string16();
         vietnamese = in.string16();
         path = in.string16();
-        String said = in.string16();
-        if (position < 0 || filterAdvice.isEmpty()) detail = said;
-        else detail = said.isEmpty() ? filterAdvice : said + "; " + filterAdvice;
+        detail = in.string16();
     }
 
     /** An error that this client finds itself, as a node would say it. */

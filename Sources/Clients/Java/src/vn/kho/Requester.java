@@ -18,15 +18,8 @@ final class Requester {
 
     /** Sends until there is an answer of this kind. {@code token}: who asks; empty for the certificate's own system. */
     Input call(Opcode opcode, Opcode answer, String token, Attempt attempt, Requests.Body body) {
-        return call(opcode, answer, token, attempt, 0, body);
-    }
-
-    /** {@code feature}: the one that the body needs, or 0. It is not sent to a node without it. */
-    Input call(Opcode opcode, Opcode answer, String token, Attempt attempt, long feature, Requests.Body body) {
-        return retry(token, attempt, answer == Opcode.WRITTEN, null, route -> {
-            route.connection.welcome().require(feature);
-            return route.connection.call(opcode, body.of(route.bound.handle()), answer, attempt.deadline());
-        });
+        return retry(token, attempt, answer == Opcode.WRITTEN, null,
+                route -> route.connection.call(opcode, body.of(route.bound.handle()), answer, attempt.deadline()));
     }
 
     /** Who asks, on whichever connection: {@code role/agency/system}. */
@@ -79,10 +72,10 @@ final class Requester {
         if (stopped.why == Stopped.Why.IDLE) return;
         if (stopped.why == Stopped.Why.INTERRUPTED) throw attempt.verdict(KhoException.interrupted());
         if (stopped.why == Stopped.Why.CLOSED && !attempt.isUncertain()) throw new IllegalStateException(reason);
-        var failure = KhoException.unavailable(connection == null ? reason : connection.address + ": " + reason);
-        if (stopped.why != Stopped.Why.LOST) throw attempt.verdict(failure);
+        String why = connection == null ? reason : connection.address + ": " + reason;
+        if (stopped.why != Stopped.Why.LOST) throw attempt.verdict(KhoException.unavailable(why + attempt.earlier()));
         if (connection != null) connection.retire(reason);
-        attempt.pauseOrThrow(failure, 0);
+        attempt.pauseOrThrow(KhoException.unavailable(why), 0);
     }
 
     /** The same after an ERROR. */

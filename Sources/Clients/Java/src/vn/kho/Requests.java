@@ -11,19 +11,8 @@ final class Requests {
         byte[] of(int handle);
     }
 
-    /** The bit of WATCH in the features of HELLO and WELCOME. */
-    static final long FEATURE_WATCH = 1;
-    /** That of the order of SCAN, and of the groups of COUNT. */
-    static final long FEATURE_ORDER_AND_GROUPS = 2;
-    /** That of erasures. */
-    static final long FEATURE_ERASURE = 4;
-    /** Filters by words, BETWEEN and the key, orders without an index, and groups without a code list. */
-    static final long FEATURE_QUESTIONS = 8;
-    /** The order {@code vi(field)}. */
-    static final long FEATURE_ALPHABET = 16;
-    /** All that this client knows. */
-    static final long FEATURES =
-            FEATURE_WATCH | FEATURE_ORDER_AND_GROUPS | FEATURE_ERASURE | FEATURE_QUESTIONS | FEATURE_ALPHABET;
+    /** Bits 0 to 4 of the features of HELLO and WELCOME (protocol, section 8). The client needs them all. */
+    static final long FEATURES = 0b11111;
 
     private Requests() {}
 

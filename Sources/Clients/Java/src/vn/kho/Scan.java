@@ -136,8 +136,6 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
     private Answers.Batch receive(Requester.Route by) throws Stopped, Malformed {
         Connection connection = by.connection();
         if (by != route) {
-            if (!query.order.isEmpty()) connection.welcome().require(Requests.FEATURE_ORDER_AND_GROUPS);
-            if (query.order.matches("(?is) *vi *\\(.*")) connection.welcome().require(Requests.FEATURE_ALPHABET);
             long left = query.limit == 0 ? 0 : query.limit - received;
             Requests.Body body = Requests.scan(
                     caller.context, seen.number(), fields, selection, left, 0, CREDIT, token, query.order);

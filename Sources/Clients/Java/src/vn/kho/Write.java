@@ -52,7 +52,7 @@ public final class Write {
 
     /**
      * Removes the record so that no restoration from the archive and no undo brings it back. It needs the dataset's
-     * owner and level 4; otherwise nothing is deleted. None there is no error: {@link #ifPresent} notices a wrong key.
+     * owner; otherwise nothing is deleted. None there is no error: {@link #ifPresent} notices a wrong key.
      * The archive has the erasure once {@link Caller#awaitArchive(String, long)} returns true.
      */
     public static Write erase(String dataset, String key) {

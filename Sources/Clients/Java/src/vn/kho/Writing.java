@@ -78,17 +78,11 @@ final class Writing {
         long describedAt = Long.MAX_VALUE;
         for (Core.Known known : seen.values()) describedAt = Math.min(describedAt, known.policy());
         Opcode opcode = writes.size() > 1 ? Opcode.BATCH : writes.get(0).opcode();
-        long feature = writes.stream().anyMatch(write -> write.type == Write.Type.ERASE) ? Requests.FEATURE_ERASURE : 0;
-        String principal = core.requester.principal(token, attempt);
-        WriteSession session = core.session(principal);
+        WriteSession session = core.session(core.requester.principal(token, attempt));
         WriteSession.Ticket ticket = session.begin(token, attempt);
         try {
             Answers.Written written = Answers.Written.read(core.requester.call(opcode, Opcode.WRITTEN, token, attempt,
-                    feature, Requests.write(context, ticket.session(), ticket.sequence(), operations, describedAt)));
-            // A node before release 0.4.0 refuses nothing: there the next write at least has the new names.
-            if (written.info().policyIndex() > describedAt) {
-                for (String code : seen.keySet()) core.forget(principal, code);
-            }
+                    Requests.write(context, ticket.session(), ticket.sequence(), operations, describedAt)));
             return written.index();
         } catch (Malformed e) {
             throw KhoException.outcomeUnknown(KhoException.broken(e.getMessage()));

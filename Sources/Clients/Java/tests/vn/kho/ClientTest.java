@@ -869,52 +869,28 @@ public final class ClientTest {
     }
 
     @Case
-    void anOlderNodeGetsNoOrderAndNoGroup() throws Exception {
+    void aNodeThatLacksAFeatureGetsNoRequest() throws Exception {
         ScriptedNode node = node("node");
-        node.features = Requests.FEATURE_WATCH;
+        node.features = Requests.FEATURES & ~2;
         Kho kho = client(node);
-        check(fails(KhoException.class, () -> kho.scan("d", Query.all().order("name"))).number() == 1010, "order");
-        check(fails(KhoException.class, () -> kho.countBy("d", "name", Query.all())).number() == 1010, "group");
-        check(node.count("SCAN") + node.count("COUNT") == 0, node.received.toString());
+        KhoException error = fails(KhoException.class, () -> kho.countBy("d", "name", Query.all()));
+        check(error.number() == 1010 && error.getMessage().contains("node n1 has version 1"), error.getMessage());
+        check(node.count("BIND") == 0, node.received.toString());
     }
 
     @Case
-    void anOlderNodeIsNotAskedForTheAlphabet() throws Exception {
-        ScriptedNode node = node("node");
-        node.features = Requests.FEATURES & ~Requests.FEATURE_ALPHABET;
-        Kho kho = client(node);
-        KhoException error = fails(KhoException.class, () -> kho.scan("d", Query.all().order("VI (name) DESC")));
-        check(error.number() == 1010 && error.getMessage().contains("alphabet"), error.getMessage());
-        check(node.count("SCAN") == 0, node.received.toString());
-    }
-
-    @Case
-    void aRefusedFilterSaysWhatAnOlderNodeLacks() throws Exception {
-        ScriptedNode node = node("node");
-        node.features = Requests.FEATURES & ~Requests.FEATURE_QUESTIONS;
-        node.script = (peer, frame) -> {
-            if (frame.opcode != Opcode.SCAN.number && frame.opcode != Opcode.COUNT.number) return false;
-            peer.send(Opcode.ERROR, frame.stream, new Output(64).u16(3003).u8(6).u8(0).u32(0).u16(0xFFFF).u16(0).u8(0)
-                    .u32(5).string16("error").string16("lỗi").string16("").string16("expected a comparison"));
-            return true;
-        };
-        Kho kho = client(node);
-        Query query = Query.all().where("name CONTAINS WORDS 'an'");
-        String scanned = fails(KhoException.Invalid.class, () -> kho.scan("d", query)).getMessage();
-        check(scanned.matches("KHO-3003.*CONTAINS.*comparison; node .*upgrade it.*"), scanned);
-        check(fails(KhoException.Invalid.class, () -> kho.count("d", query)).getMessage().equals(scanned), "count");
+    void aTimeoutKeepsTheReasonThatANodeGave() throws Exception {
+        String reason = "an administrator must run kho cluster upgrade";
+        NodeError error = new NodeError(new Input(new Output(128).u16(5001).u8(9).u8(1).u32(0).u16(0xFFFF).u16(0).u8(0)
+                .u32(-1).string16("unavailable").string16("").string16("").string16(reason).toArray()));
+        Attempt attempt = new Attempt(Duration.ofMinutes(1));
+        attempt.pauseOrThrow(KhoException.of(error), 0);
+        check(attempt.earlier().equals("; earlier: KHO-5001: unavailable: " + reason), attempt.earlier());
+        attempt.renew();
+        check(attempt.earlier().isEmpty(), attempt.earlier());
     }
 
     // Writing.
-
-    @Case
-    void anOlderNodeGetsNoErasure() throws Exception {
-        ScriptedNode node = node("node");
-        node.features = Requests.FEATURE_WATCH | Requests.FEATURE_ORDER_AND_GROUPS;
-        Kho kho = client(node);
-        check(fails(KhoException.class, () -> kho.erase("d", "k")).number() == 1010, "erase");
-        check(node.count("DELETE") == 0, node.received.toString());
-    }
 
     @Case
     void anErasureIsArchivedWhenEveryArchiveHasIt() throws Exception {
@@ -1025,18 +1001,6 @@ public final class ClientTest {
         check(client(node).put("d", "k", FIELDS) == 99 && node.count("PUT") == 3, "written");
         check(numbers(node.writes.get(1)).equals(List.of(1L, 1L, 10L)), "the retry is the same write");
         check(numbers(node.writes.get(2)).equals(List.of(2L, 2L, 11L)), "a new write by the new names");
-    }
-
-    @Case
-    void anOlderClusterGetsOneWriteByOldNamesAtMost() throws Exception {
-        ScriptedNode node = node("node");
-        Kho kho = client(node);
-        kho.put("d", "k", FIELDS);
-        node.fields = List.of("title", "name");
-        node.policy = 11;
-        for (int i = 0; i < 3; i++) kho.put("d", "k", FIELDS);
-        check(numbers(node.writes.get(2)).equals(List.of(3L, 2L, 11L)), "by the new names");
-        check(node.count("DESCRIBE") == 2, node.received.toString());
     }
 
     @Case
@@ -1252,10 +1216,7 @@ public final class ClientTest {
     @Case
     void whatCannotBeFollowedIsNotSent() throws Exception {
         ScriptedNode node = node("node");
-        node.features = 0;
         Kho kho = client(node);
-        KhoException e = fails(KhoException.class, () -> kho.changes("d", null, LONG));
-        check(e.name().equals("UNSUPPORTED") && e.getMessage().contains("node n1 has version 1"), e.getMessage());
         fails(KhoException.Invalid.class, () -> kho.changes("d", null, LONG.plusMillis(1)));
         fails(KhoException.Invalid.class, () -> kho.changes("d", null, LONG.negated()));
         fails(KhoException.Invalid.class, () -> kho.changes("d", new byte[70_000], LONG));

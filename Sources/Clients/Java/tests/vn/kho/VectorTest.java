@@ -324,8 +324,6 @@ public final class VectorTest {
     // Malformed frames.
 
     private static void malformed(Map<String, Object> vector) throws IOException {
-        // Release 0.4.0 has a group by int64 here, which nodes send only to clients that name bit 3 of the features.
-        if (vector.get("description").equals("a group of a kind that none can have")) return;
         String error = (String) vector.get("error");
         byte[] bytes = HEX.parseHex((String) vector.get("hex"));
         String outcome;
