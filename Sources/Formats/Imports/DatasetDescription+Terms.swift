@@ -17,9 +17,9 @@ extension DatasetDescription {
     /// That of the caller's workbooks for editing.
     package var versionKey: VersionKey? { importTerms.map { VersionKey($0.agencyKey) } }
 
-    /// The key that has made a column's versions, if the caller has it.
+    /// The key that has made a column's versions, if the caller has it and they have a digest for each cell.
     package func versionKey(of column: VersionColumn) -> VersionKey? {
-        importTerms.flatMap { [$0.agencyKey, $0.versionKey].map(VersionKey.init).first { $0.tag == column.keyTag } }
+        column.fields != nil && versionKey?.tag == column.keyTag ? versionKey : nil
     }
 
     /// The fields of which a key is made, if a file has no column for it.

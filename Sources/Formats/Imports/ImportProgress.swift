@@ -81,8 +81,7 @@ package struct ImportSummary: Sendable {
     package var duplicates = 0
     /// How many records at the start of a mirror's surplus are removed already.
     package var removed = 0
-    /// See `ImportOptions.isPlan`. That of an import which writes has only the outdated and the new rows of a file with
-    /// versions.
+    /// See `ImportOptions.isPlan`. That of an import which writes has only the new rows of a file with versions.
     package var plan: ImportPlan = ImportPlan()
 
     package var recordsPerSecond: Double { milliseconds > 0 ? Double(writtenNow) * 1_000 / milliseconds : 0 }

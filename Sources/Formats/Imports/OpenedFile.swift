@@ -149,7 +149,7 @@ package struct OpenedFile {
         let hasVersions = column != nil
         if options.overwrites, let column, dataset.versionKey(of: column) == nil {
             throw .invalid(
-                "--overwrite cannot tell which rows were edited, since the workbook was downloaded with other rights")
+                "--overwrite cannot tell which rows were edited: the workbook is of other rights or an older release")
         }
         if let downloaded = column?.fields, let missing = (kept + cleared).first(where: { downloaded.contains($0.id) }),
             let added = dataset.schema.fields.first(where: {
@@ -159,10 +159,6 @@ package struct OpenedFile {
             // A new field may have taken the name of a renamed one. All cells of that column would count as edited.
             throw .invalid(
                 "the column \(added.name) was not in the download, and \(missing.name) is missing: correct the heading")
-        }
-        let shown = (kept + cleared).first { !dataset.writeOnly.contains($0.id) }
-        if options.overwrites, let column, column.fields == nil, let shown {
-            throw .invalid("--overwrite cannot tell which rows were edited, since the column \(shown.name) is missing")
         }
         let read = dataset.schema.fields.filter {
             (hasVersions || !kept.contains($0)) && !dataset.writeOnly.contains($0.id)
@@ -220,8 +216,9 @@ package struct OpenedFile {
             guard named != .workbook else { throw .formatUnknown(file.name) }
             return named
         }
-        let start = try file.bytes(at: 0, count: 4_096)
-        let text = start.dropFirst(start.starts(with: "\u{FEFF}".utf8) ? 3 : 0)
+        var blocks = TextBlocks(file, blockBytes: 4_096)
+        var text: [UInt8] = []
+        _ = try blocks.append(to: &text)
         return text.first { !" \t\r\n".utf8.contains($0) } == UInt8(ascii: "{") ? .json : .csv
     }
 }

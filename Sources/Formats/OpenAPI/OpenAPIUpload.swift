@@ -34,7 +34,7 @@ extension OpenAPIDocument {
                 "properties": [
                     "read": number("Records of the file"), "written": number("Records that were written"),
                     "unchanged": number("Written records that had these values already; 0 unless you are the owner"),
-                    "outdated": number("Of a workbook of 0.7.0, the unedited rows whose records have changed or gone"),
+                    "outdated": number("Always 0"),
                     "rejected": number("Records that were not written, or only in part"), "dryRun": ["type": "boolean"],
                     "assumed": texts("What the file left open, and how it was read"),
                     "kept": texts("Fields that the file does not name: they keep their values"),

@@ -66,10 +66,4 @@ import Testing
         let opening: Document = ["selfOpening": [["opens": "g", "fields": ["a"]]]]
         #expect(warnings([:], opening) == [.selfOpening(fields: ["a"], agreement: "g")])
     }
-
-    /// Nodes before 0.5.0 tell neither the key nor the fields' sensitivities.
-    @Test func anOlderNodesAnswerGivesNoFalseWarning() {
-        let agreement: Document = ["actions": ["scan"], "fields": ["a"], "recordsADay": 5, "state": "approved"]
-        #expect(ApprovalWarning.all(of: ApprovalPreview(["agreement": agreement])) == [.noLastDay])
-    }
 }

@@ -49,7 +49,7 @@ import Testing
     @Test(arguments: ["12.500", "12,500"])
     func theSearchFindsAnAmountAsTheTableShowsIt(_ text: String) throws {
         let dataset = BrowsedDataset(OpenDataExamples.units, of: OpenDataExamples.catalogue)
-        let search = try #require(WordSearch(text, in: dataset, codes: [:], beside: [], otherWordColumns: 0))
+        let search = try #require(WordSearch(text, in: dataset, codes: [:], beside: []))
         #expect(search.term.contains("dan_so IN (-12,12,12500)") && search.term.contains("dan_so IN (-500,12500,500)"))
     }
 }

@@ -97,16 +97,6 @@ import Testing
                 ])), policy: LogIndex(1))
 
     @Test(arguments: [
-        ("name  = 'a'", "name  = 'a'"), ("name LIKE 'e\u{301}%'", "name LIKE '\u{E9}%'"), ("x = 1", "x = 1"),
-        ("FOLD(name)='Ân'", "FOLD(name)='Ân'"),
-        ("at > '2026-12-31T15:00:00+07:00' OR name = 'e\u{301}'", "at > '2026-12-31T08:00:00Z' OR name = '\u{E9}'"),
-        ("fold(name) = 'M’gar: A' OR k = 'e\u{301}'", "fold(name) = 'M’gar: A' OR k = '\u{E9}'"),
-    ])
-    func aFilterTakesWhatAWriteTakes(_ text: String, _ sent: String) {
-        #expect(Array(view.forNode(Selection(filter: text)).filter.utf8) == Array(sent.utf8))
-    }
-
-    @Test(arguments: [
         ("name = 'e\u{301}' OR nmae = 'x'", #"unknown field "nmae""#, 16), ("k CONTAINS '1'", "WORDS", 11),
         ("name LIKE '%x%'", "CONTAINS WORDS", 10), ("name = 7600", "in quotation marks", 7),
     ])

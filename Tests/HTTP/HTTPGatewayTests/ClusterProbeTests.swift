@@ -13,4 +13,12 @@ import Testing
         let text = ClusterProbe.explanation(.unreachable(["q1:7400: " + reason]), certificate: "web.crt")
         #expect(text.contains("try: " + remedy), "\(text)")
     }
+
+    @Test(arguments: [.node(.awaitsUpgrade), .unreachable(["q1:7400: \(WireError.awaitsUpgrade)"])] as [KhoError])
+    func aClusterThatAwaitsItsUpgradeIsNamedToOperatorsAndCallers(_ error: KhoError) {
+        #expect(ClusterProbe.explanation(error, certificate: "web.crt").hasSuffix("try: kho cluster upgrade"))
+        let problem = Problem(error, hasToken: true)
+        #expect(problem.status == .serviceUnavailable)
+        #expect(problem.detail?.contains("kho cluster upgrade") == true)
+    }
 }

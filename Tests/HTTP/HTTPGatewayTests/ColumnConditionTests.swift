@@ -8,7 +8,7 @@ import Testing
 /// What a visitor types into the forms, and the filter that it becomes.
 @Suite struct ColumnConditionTests {
     /// A dataset with the key `ma`, a field of each kind under the kind's name, and the texts `t1` to `t8`.
-    private func dataset(hasQuestions: Bool = true) -> BrowsedDataset {
+    private func dataset() -> BrowsedDataset {
         let columns: [(String, ValueKind)] =
             ValueKind.allCases.map { ("\($0)", $0) } + (1...8).map { ("t\($0)", .string) }
         let fields: [FieldDefinition] = columns.enumerated().map { index, column in
@@ -17,11 +17,11 @@ import Testing
         }
         var published: PublishedDataset = OpenDataExamples.hostile
         published.schema = Schema(version: 1, fields: fields)
-        return BrowsedDataset(published, of: OpenDataExamples.catalogue, hasQuestions: hasQuestions)
+        return BrowsedDataset(published, of: OpenDataExamples.catalogue)
     }
 
-    private func choice(_ query: String, hasQuestions: Bool = true) throws -> RecordChoice? {
-        RecordChoice(try RequestTarget("/" + query).query, of: dataset(hasQuestions: hasQuestions))
+    private func choice(_ query: String) throws -> RecordChoice? {
+        RecordChoice(try RequestTarget("/" + query).query, of: dataset())
     }
 
     /// The choice of a form with a column, an operator and a value, which spaces separate here.
@@ -77,33 +77,9 @@ import Testing
 
     @Test func aSearchForABeginningNeedsAWordUnlessItIsOfTheKey() throws {
         #expect(try choice("?q=-&in=string")?.failure == .noWord)
-        #expect(try choice("?q=-", hasQuestions: false)?.failure == .noWord)
         for query in ["?q=-&in=ma", "?q=-a&in=string", "?q=&in=string"] {
             let chosen: RecordChoice = try #require(try choice(query))
             #expect(chosen.failure == nil)
-        }
-    }
-
-    @Test func atANodeOfRelease050TheSearchSharesEightColumnsWithTheConditions() throws {
-        var old: BrowsedDataset = dataset()
-        old.hasWideSearch = false
-        func chosen(conditions: Int) throws -> RecordChoice? {
-            let query: String = (0..<conditions).map { "&words.t8=\($0)" }.joined()
-            return RecordChoice(try RequestTarget("/?q=a&in=" + query).query, of: old)
-        }
-        #expect(try chosen(conditions: 0)?.search?.term == "(string, t1, t2, t3, t4, t5, t6, ma) CONTAINS WORDS 'a'")
-        #expect(try chosen(conditions: 7)?.search?.term == "ma CONTAINS WORDS 'a'")
-        #expect(try chosen(conditions: 8)?.failure == .tooManyWordColumns)
-    }
-
-    @Test func aNodeOfRelease040GetsNoNewForm() throws {
-        let old: BrowsedDataset = dataset(hasQuestions: false)
-        let chosen: RecordChoice = try #require(try choice("?q=a&gt.int64=1", hasQuestions: false))
-        #expect(chosen.selection.filter == "int64 > 1 AND fold(string) STARTS WITH 'a'")
-        #expect(chosen.byWords(old) == nil && old.counted.map(\.name) == ["bool"])
-        for query in ["?words.string=a", "?eq.ma=a", "?sort=-ma", "?sort=int64"] {
-            #expect(try choice(query, hasQuestions: false) == nil)
-            #expect(try choice(query) != nil)
         }
     }
 }

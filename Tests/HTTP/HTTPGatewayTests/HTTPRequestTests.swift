@@ -203,4 +203,8 @@ import Testing
         #expect(load.isIdle)
         permits.append(try load.request())
     }
+
+    @Test func theDateHasTheFixedForm() {
+        #expect(HTTPDate.text(second: 784_111_777) == "Sun, 06 Nov 1994 08:49:37 GMT")
+    }
 }

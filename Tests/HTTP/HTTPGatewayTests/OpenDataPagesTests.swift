@@ -13,17 +13,14 @@ import Wire
     private let pages = OpenDataPages(url: "https://data.example.vn/du-lieu", site: Site())
     private let catalogue = OpenDataExamples.catalogue
 
-    private func own(_ dataset: PublishedDataset, in language: Language, canOrderAndGroup: Bool = true) -> DatasetPages<
-        OpenDataPages
-    > {
-        let dataset = BrowsedDataset(dataset, of: catalogue, canOrderAndGroup: canOrderAndGroup)
-        return DatasetPages(site: pages, dataset: dataset, language: language)
+    private func own(_ dataset: PublishedDataset, in language: Language) -> DatasetPages<OpenDataPages> {
+        DatasetPages(site: pages, dataset: BrowsedDataset(dataset, of: catalogue), language: language)
     }
 
     private func overview(_ dataset: PublishedDataset, total: RecordCount? = nil, in language: Language) -> HTML {
         let pages = own(dataset, in: language)
         let total = total ?? RecordCount(records: dataset.figures?.records ?? 0)
-        return pages.overview(RecordListing(choice: RecordChoice(of: pages.dataset), total: total))
+        return pages.overview(RecordListing(choice: RecordChoice(), total: total))
     }
 
     /// Has a code of `units` and a truth value, and an index on its name.
@@ -114,16 +111,10 @@ import Wire
         #expect(overview(shops, in: .english).text.contains(">Dataset</p>\n<h1>"))
     }
 
-    @Test(arguments: [true, false])
-    func anOlderNodeIsNotAskedToFoldGroupOrSort(_ isNew: Bool) throws {
-        let pages = own(shops, in: .english, canOrderAndGroup: isNew)
-        #expect(pages.dataset.filtered.map(\.name) == (isNew ? ["xa", "mo"] : []))
-        #expect(pages.searchForm(RecordChoice(of: pages.dataset)).text.isEmpty != isNew)
-        for word in ["fold(", "order=", "by="] { #expect(pages.api.text.contains(word) == isNew) }
-        for query in ["/?in=ten&q=a", "/?sort=ten"] {
-            let choice = RecordChoice(try RequestTarget(query).query, of: pages.dataset)
-            #expect(isNew ? choice != nil : choice == nil)
-        }
+    @Test func codesAndFlagsAreFiltersAndTheExamplesSortAndGroup() {
+        let pages = own(shops, in: .english)
+        #expect(pages.dataset.filtered.map(\.name) == ["xa", "mo"])
+        for word in ["fold(", "order=", "by="] { #expect(pages.api.text.contains(word)) }
     }
 
     @Test(arguments: [
@@ -141,7 +132,7 @@ import Wire
         let bytes = RecordCodec.encode(
             key: [97], schemaVersion: 1, modifiedAt: LogIndex(1), time: LogTime(milliseconds: 1), fields: [])
         let found = FoundRecords(records: [try Record(decoding: bytes, key: [97])])
-        let table = pages.table(RecordListing(choice: RecordChoice(of: pages.dataset), found: found, isSmall: isSmall))
+        let table = pages.table(RecordListing(choice: RecordChoice(), found: found, isSmall: isSmall))
         #expect(SeenPage(table.text).links.count { $0.target.contains("sort=") } == orders)
     }
 
@@ -156,21 +147,19 @@ import Wire
         #expect(choice.sortedByIndex(of: dataset)?.order == "fold(ten) DESC")
     }
 
-    @Test func namesAreFoldedForAnOlderNodeAndInALargeDataset() throws {
+    @Test func namesAreFoldedInALargeDataset() throws {
         var large = shops
         large.figures = OpenDataExamples.units.figures
         large.figures?.records = Limits.webSmallRecords + 1
-        let datasets = [BrowsedDataset(shops, of: catalogue, hasAlphabet: false), BrowsedDataset(large, of: catalogue)]
-        for dataset in datasets {
-            #expect(RecordChoice(try RequestTarget("/?sort=ten").query, of: dataset)?.order == "fold(ten)")
-        }
+        let dataset = BrowsedDataset(large, of: catalogue)
+        #expect(RecordChoice(try RequestTarget("/?sort=ten").query, of: dataset)?.order == "fold(ten)")
     }
 
     @Test func anUnfinishedCountOfManyCodesShowsLowerBoundsAndTheWayOn() throws {
         let pages = own(shops, in: .english)
         let groups = Dictionary(uniqueKeysWithValues: (1...1_200).map { ("c\($0)", UInt64($0)) })
         let counts = FieldCounts(field: pages.dataset.filtered[0], tally: Tally(groups: groups, token: [1], steps: 1))
-        let choice = RecordChoice(of: pages.dataset).filtering(counts.field, by: "c7")
+        let choice = RecordChoice().filtering(counts.field, by: "c7")
         let table = SeenPage(pages.records(RecordListing(choice: choice, filters: [counts])).text)
         #expect(table.bars.count == 9 && table.bars.first == "c1200 ≥ 1,200" && table.bars.last == "c7 ≥ 7")
         #expect(try table.link("Continue counting") == "/du-lieu/en/datasets/xau/records?f.xa=c7")

@@ -10,7 +10,7 @@ import Testing
     private static let commune: FieldID = FieldID(1)
 
     /// The key `ma`, the code `xa`, the number `lop`, the date `ngay`, and the texts `t1`, `t2` and so on.
-    private func dataset(texts: Int, isWide: Bool = true) -> BrowsedDataset {
+    private func dataset(texts: Int) -> BrowsedDataset {
         var published = OpenDataExamples.hostile
         let fields = [
             FieldDefinition(id: Self.commune, name: "xa", kind: .string, codeList: OpenDataExamples.units.id),
@@ -19,9 +19,7 @@ import Testing
         ]
         let more = (1...texts).map { FieldDefinition(id: FieldID(UInt16($0 + 3)), name: "t\($0)", kind: .string) }
         published.schema = Schema(version: 1, fields: fields + more)
-        var dataset = BrowsedDataset(published, of: OpenDataExamples.catalogue)
-        dataset.hasWideSearch = isWide
-        return dataset
+        return BrowsedDataset(published, of: OpenDataExamples.catalogue)
     }
 
     private func choice(
@@ -38,24 +36,20 @@ import Testing
         return SeenPage(pages.table(RecordListing(choice: choice)).text).text
     }
 
-    @Test(arguments: [true, false])
-    func aSearchFindsTheRowsWithItsWordsOrSaysThatItMayNot(_ isWide: Bool) throws {
+    @Test func aSearchFindsTheRowsWithItsWords() throws {
         var random = SeededRandom(seed: 1)
         let syllables = ["Tân", "Yên", "Xã", "hoa", "Sen", "M'gar", "7", "c1"]
         func phrase(_ count: Int) -> String {
             (0..<count).compactMap { _ in syllables.randomElement(using: &random) }.joined(separator: " ")
         }
-        var (found, incomplete) = (0, 0)
+        var found = 0
         for round in 0..<120 {
-            let dataset = dataset(texts: 1 + round % 10, isWide: isWide)
+            let dataset = dataset(texts: 1 + round % 10)
             let names = ["c0": phrase(2), "c1": phrase(3), "c'2": phrase(2)]
             let text = phrase(1 + round % 4)
             let search = try #require(try choice(text, in: dataset, names: names).search)
             let filter = try Condition.parse(filter: search.term) { name in dataset.compared.first { $0.name == name } }
-            // Each list of columns ends with the key, and each of its other columns with a comma and a space.
-            let columns = search.term.ranges(of: ", ").count + search.term.ranges(of: "CONTAINS").count
-            #expect(isWide ? search.incomplete.isEmpty : columns <= Limits.filterWordColumns, "\(search.term)")
-            if !search.incomplete.isEmpty { incomplete += 1 }
+            #expect(search.incomplete.isEmpty, "\(search.term)")
             for (code, name) in names.sorted(by: { $0.key < $1.key }) {
                 let number: Int64 = [7, -7, 8][round % 3]
                 let texts = dataset.searched.map { _ in phrase(1) }
@@ -69,19 +63,11 @@ import Testing
                     try RecordView(bytes.span.bytes), key: key.span.bytes, shown: .all, foldedBytes: &folded)
                 let row = SearchWords.split((texts + [code, name, "\(number)"]).joined(separator: " "))
                 let hasWords = Set(SearchWords.split(text)).isSubset(of: row)
-                if truth == .true || search.incomplete.isEmpty { #expect((truth == .true) == hasWords, "\(text)") }
+                #expect((truth == .true) == hasWords, "\(text)")
                 if truth == .true { found += 1 }
             }
         }
         #expect(found > 50)
-        #expect((incomplete == 0) == isWide)
-    }
-
-    @Test func aNodeOfRelease050FindsTheNamesOfCodesInANarrowTable() throws {
-        let names = ["1": "Xã Tân Yên", "2": "Xã Tân An", "3": "Xã Đông Hoa"]
-        let chosen = try choice("mầm non Hoa Sen Tân Yên", in: dataset(texts: 2, isWide: false), names: names)
-        let (plain, named) = ("CONTAINS WORDS 'mam non hoa sen'", "CONTAINS WORDS 'tan yen'")
-        #expect(chosen.condition == "(t1, t2, ma) \(plain) AND (xa IN ('1') OR (t1, t2, ma) \(named))")
     }
 
     @Test func aWordOfThousandsOfNamesIsJoinedWithItsNeighbour() throws {
@@ -102,14 +88,13 @@ import Testing
     }
 
     @Test func anEmptyResultSaysWhatWasLeftOut() throws {
-        let (old, new) = (dataset(texts: 9, isWide: false), dataset(texts: 9))
-        #expect(emptyTable(try choice("a", in: old), of: old).contains("could not cover all of t8, t9."))
-        #expect(emptyTable(try choice("a", in: new, isComplete: false), of: new).contains("all of xa."))
+        let wide = dataset(texts: 9)
+        #expect(emptyTable(try choice("a", in: wide, isComplete: false), of: wide).contains("all of xa."))
         let (most, more) = ((1...16).map { "w\($0)" }.joined(separator: " "), "Only the first 16 words")
-        let whole = emptyTable(try choice(most, in: new), of: new)
+        let whole = emptyTable(try choice(most, in: wide), of: wide)
         #expect(whole.contains("No record matches.\nThe search does not look in: ngay."))
         #expect(!whole.contains(more))
-        #expect(emptyTable(try choice(most + " w17", in: new), of: new).contains(more))
+        #expect(emptyTable(try choice(most + " w17", in: wide), of: wide).contains(more))
     }
 
     @Test func anEmptyResultOfAConditionOnACodeLeadsToTheSearch() throws {
@@ -165,7 +150,7 @@ import Testing
         let (kept, start) = (KeptSearches(), MonotonicTime.now())
         let keys = (0...Limits.webKeptSearches).map {
             KeptSearches.Key(
-                dataset: DatasetID(1), policy: LogIndex(1), language: .english, hasWideSearch: true, query: "\($0)")
+                dataset: DatasetID(1), policy: LogIndex(1), language: .english, query: "\($0)")
         }
         for (index, key) in keys.enumerated() {
             kept.keep(search, of: key, now: start.adding(milliseconds: UInt64(index)))

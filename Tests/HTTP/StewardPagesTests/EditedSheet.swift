@@ -1,5 +1,4 @@
 import Core
-import KhoClient
 import Tabular
 import Testing
 
@@ -25,15 +24,10 @@ struct EditedSheet {
         for index in rows.indices where rows[index][0] == key { rows[index][column] = text }
     }
 
-    /// Gives it the versions that 0.7.0 would have written. Its columns must be texts, with the numbers from 1 on.
-    mutating func makeOlder(_ dataset: String, by client: KhoClient) async throws {
-        let id = try #require(try await client.describe(code: dataset)).id
-        let secret = VersionKey(try #require(try await client.describeForImport(id).importTerms).versionKey)
-        header[header.count - 1] = "Phiên bản (kho:\(dataset):\(secret.tag):0)"
-        for (index, row) in rows.enumerated() {
-            let values = row.indices.dropFirst().dropLast().map { (FieldID(UInt16($0)), Value.string(row[$0])) }
-            rows[index][row.count - 1] = secret.wholeRowVersion(of: Array(row[0].utf8), values).text
-        }
+    /// Gives its versions the form with one digest for a whole row, whose heading names no fields.
+    mutating func makeOlder() {
+        header[header.count - 1].replace(/:[0-9a-f]+\)/, with: ")")
+        for index in rows.indices { rows[index][header.count - 1] = String(rows[index][header.count - 1].prefix(25)) }
     }
 
     mutating func remove(column: Int) {

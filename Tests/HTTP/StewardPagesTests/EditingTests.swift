@@ -77,13 +77,15 @@ import Testing
         var shifted = try await EditedSheet(of: "hai", by: clerk)
         var narrow = shifted
         var older = shifted
-        try await older.makeOlder("hai", by: office.client("owner"))
+        older.makeOlder()
         try office.load("hai", ["key,a,b", "A1,theirs,theirs"])
 
         narrow.remove(column: 2)
-        older.remove(column: 2)
         #expect(try imported(narrow.csv, "hai", "--overwrite").status == 0)
-        #expect(try imported(older.csv, "hai", "--overwrite").text.contains("the column b is missing"))
+        #expect(try imported(older.csv, "hai").text.contains("each row that differs is a conflict"))
+        #expect(try imported(older.csv, "hai", "--overwrite").text.contains("cannot tell which rows were edited"))
+        let check = try await clerk.upload(older.csv, to: "hai")
+        #expect(check.fact("For you to decide") == "1" && check.text.contains("from an older release"))
         narrow.rows[0][2].removeLast(2)
         #expect(try imported(narrow.csv, "hai", "--overwrite").text.contains("version is damaged"))
         narrow.header[2].replace(/:[0-9a-f]{4}:/, with: ":none:", maxReplacements: 1)
@@ -102,22 +104,6 @@ import Testing
         narrow.remove(column: 2)
         #expect(try imported(narrow.csv, "hai").status == 0)
         #expect(try await stored("hai")["A1"] == ["a", "theirs"])
-    }
-
-    @Test func inAnOlderWorkbookATickWritesOnlyHerOwnEditsOfARow() async throws {
-        let fields = ["a", "b", "c"].map { "{name: \($0), kind: string, sensitivity: public}" }.joined(separator: ", ")
-        try office.apply("{kind: dataset, code: bon, owner: owner, class: open, fields: [\(fields)]}")
-        try office.load("bon", ["key,a,b,c", "A1,a,b,c", "A2,a,b,c", "A3,a,b,c"])
-        var sheet = try await EditedSheet(of: "bon", by: clerk)
-        try await sheet.makeOlder("bon", by: office.client("owner"))
-        for index in sheet.rows.indices { sheet.rows[index][1] = "mine" }
-        try office.load("bon", ["key,a,b,c", "A1,a,theirs,", "A2,theirs,b,c"])
-        try office.cluster.command(["delete", "bon", "A3", "--yes"], as: "owner")
-        let check = try await clerk.upload(sheet.csv, to: "bon")
-        #expect(check.fact("For you to decide") == "3" && check.text.contains("may have been erased"))
-        #expect(check.text.contains("of an older release") && !check.page.html.contains("name=\"all\""))
-        try await check.commit(["mine": ["2", "3"]])
-        #expect(try await stored("bon") == ["A1": ["mine", "theirs", ""], "A2": ["mine", "b", "c"]])
     }
 
     @Test func oneChoiceSettlesMoreConflictsThanThePageShows() async throws {

@@ -154,19 +154,3 @@ import Testing
         #expect(page.fact("Records confirmed").contains("Cán bộ colleague"))
     }
 }
-
-/// Before the upgrade to level 4.
-@Suite(.serialized, StewardOffice.Scope(level: 3)) struct FormLevelTests {
-    @Test func actionsCannotBeUntickedAndTheCheckPageWarnsOfWriting() async throws {
-        let office: StewardOffice = try StewardOffice.shared()
-        try office.apply(
-            "{kind: agreement, code: a, dataset: ho, consumer: tax/system, actions: [get, write], "
-                + "fields: [name, commune], state: proposed, purpose: p}")
-        let form: OpenForm = try await office.person("owner").open("/en/agreements/a/approve")
-        #expect(form["action"] == [] && form.text.contains("These cannot be unticked"))
-        let check: OpenForm = try await form.press("check", ["field": ["commune"], "reason": ["r"]])
-        #expect(check.fact("Ways of use") == "look up, change" && check.text.contains("They can change these fields"))
-        #expect(try await check.commit().rows("field-list").count == 2)
-        #expect(try await form.press("check").status == 409)
-    }
-}

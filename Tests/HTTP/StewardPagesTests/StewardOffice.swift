@@ -14,8 +14,6 @@ final class StewardOffice: @unchecked Sendable {
     /// Makes one for a suite, which must be `.serialized`.
     struct Scope: SuiteTrait, TestScoping {
         var queryNodes: Int = 1
-        /// The highest level that the nodes know; nil for the newest.
-        var level: Int?
 
         func provideScope(
             for test: Test, testCase: Test.Case?, performing tests: @Sendable () async throws -> Void
@@ -24,7 +22,7 @@ final class StewardOffice: @unchecked Sendable {
             defer { folder.remove() }
             let office = try StewardOffice(in: folder.path)
             defer { office.end() }
-            try await office.start(queryNodes: queryNodes, level: level)
+            try await office.start(queryNodes: queryNodes)
             try await StewardOffice.$current.withValue(office) { try await tests() }
         }
     }
@@ -45,14 +43,13 @@ final class StewardOffice: @unchecked Sendable {
         cluster = LocalCluster(name: "office", folder: folder, programs: try BuiltPrograms.folder)
     }
 
-    private func start(queryNodes: Int, level: Int?) async throws {
+    private func start(queryNodes: Int) async throws {
         cluster.extraConfiguration = "[storage]\nsegment_size = \"16MiB\"\nmap_size = \"1GiB\"\nlow_space = \"1MiB\"\n"
         try cluster.makeAuthority()
         try cluster.makeNodes(storage: 1, query: queryNodes)
         try cluster.issue(.client(role: "gateway", agency: "owner", system: "pages", name: "pages"))
         for agency in ["owner", "tax"] { try cluster.makeConsumer(agency: agency, system: "system", name: agency) }
-        let arguments: [String] = level.map { ["--known-level", String($0)] } ?? []
-        for node in cluster.nodes { try cluster.start(node.name, arguments: arguments) }
+        for node in cluster.nodes { try cluster.start(node.name) }
         try cluster.commandWhenReady(["init"], withinMilliseconds: 30_000)
         let folder: String = "/" + #filePath.split(separator: "/").dropLast(2).joined(separator: "/")
         let stewards: [String] = [("owner", "owner"), ("owner", "colleague"), ("tax", "tax"), ("health", "health")].map

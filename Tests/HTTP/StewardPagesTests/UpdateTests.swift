@@ -39,7 +39,7 @@ import Testing
         #expect(try await stored() == before)
     }
 
-    /// A workbook as release 0.6.0 gave it to clerks.
+    /// A workbook without versions.
     private func withoutVersions(_ dataset: String) throws -> [UInt8] {
         let path = "\(office.cluster.folder)/\(SystemRandom.uint64()).xlsx"
         try office.cluster.command(["export", dataset, "-f", path], as: "owner")

@@ -47,10 +47,6 @@ struct BatchComparison: Sendable {
             case .new, .changed, .removed:
                 if change.kind == .new, rules.hasVersions { outcome.changes.append(change) }
                 return change.record
-            case .outdated:
-                outcome.changes.append(change)
-                count(unchanged: 1, in: &outcome)
-                return nil
             case .gone: message = "the record was deleted after the download"
             case .conflict where rules.hasForeignVersions: message = "the record has other values"
             case .conflict where changes.count == 1: message = "the record was written after the download"

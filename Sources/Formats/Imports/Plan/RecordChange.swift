@@ -11,8 +11,6 @@ package struct RecordChange: Equatable, Sendable {
         case conflict
         /// The row was edited, and the record has gone since the download.
         case gone
-        /// A row of a workbook of 0.7.0 was not edited, and the record has changed or gone. It is never written.
-        case outdated
 
         /// Whether it is written only if the writer says so.
         package var needsChoice: Bool { self == .conflict || self == .gone }

@@ -79,14 +79,9 @@ struct RecordComparison: Sendable {
         var values = (stored == nil ? row.values : edited.edits).filter { differs($0.0, $0.1, stored) }
         if stored != nil, values.isEmpty { return .unchanged }
         let kind = versions.kind(of: edited, stored, downloaded: downloadedKeys)
-        guard kind != .outdated else {
-            let nothing = WriteOperation(kind: .update, dataset: dataset.id, key: row.key)
-            return .changes([RecordChange(kind: kind, line: row.line, operation: nothing)])
-        }
         if let message = mistake(in: edited, as: kind) {
             return .rejected(Reject(line: row.line, rule: .refused, message: message))
         }
-        if kind == .conflict, let stored { values = versions.ownChanges(among: values, of: row, stored) }
         values = codes.withCodes(values).filter { differs($0.0, $0.1, stored) }
         // A code's name in the place of the code is no edit.
         if let shown = edited.shown, stored != nil { values.removeAll { shown.had($0.1, in: $0.0) } }
@@ -134,8 +129,7 @@ struct RecordComparison: Sendable {
         if hasOnlyEdits, row.version == nil { return "another record has this key already" }
         guard let own = versions.digest(of: row.key), downloadedKeys.contains(own) else { return nil }
         guard own != row.version?.key else {
-            let isDamaged = versions.areOfCells && edited.shown == nil
-            return isDamaged ? "the row's version is damaged: download the workbook again" : nil
+            return edited.shown == nil ? "the row's version is damaged: download the workbook again" : nil
         }
         if row.version == nil { return "another row has this row's version: sort all columns together" }
         return "the row has the version of another row: correct its key, or sort all columns together"
@@ -187,11 +181,10 @@ struct RecordComparison: Sendable {
         _ operation: inout WriteOperation, replacing fields: [FieldID], of stored: Record
     ) -> [WriteOperation.Field] {
         let old = fields.map { ($0, value(of: $0, in: stored)) }.filter { $0.1 != .withheld && $0.1 != .masked }
-        let comparesValues = dataset.importTerms?.comparesValues == true
         // With versions of cells, a later change of another field is no conflict either.
-        if let index = stored.modifiedAt, !(comparesValues && versions.areOfCells && operation.kind == .update) {
+        if let index = stored.modifiedAt, !(versions.areOfCells && operation.kind == .update) {
             operation.condition = .modifiedAt(index)
-        } else if comparesValues {
+        } else {
             operation.shownDigest = ShownDigest.of(old)
         }
         return old.map { .init($0.0, $0.1) }

@@ -18,25 +18,19 @@ enum RowVersions: Sendable {
     case none
     /// A digest for each of these fields. `deleted` are those that the writer's schema no longer has.
     case cells(VersionKey, fields: [FieldID], deleted: [FieldID])
-    /// One digest for a whole row, as in a workbook of 0.7.0.
-    case wholeRows(VersionKey)
-    /// Made with another secret. They show only that a record existed.
+    /// Made with another secret, or without a digest for each cell. They show only that a record existed.
     case foreign
-
-    /// Each further field that differs in a conflict doubles the digests that tell the two writers' changes apart.
-    private static let mergedFieldsMax: Int = 8
 
     init(_ column: VersionColumn?, of dataset: DatasetDescription) {
         guard let column, column.dataset == dataset.code else {
             self = .none
             return
         }
-        switch (dataset.versionKey(of: column), column.fields?.fields) {
-        case (nil, _): self = .foreign
-        case (let key?, nil): self = .wholeRows(key)
-        case (let key?, let fields?):
-            self = .cells(key, fields: fields, deleted: fields.filter { dataset.schema.field($0) == nil })
+        guard let key = dataset.versionKey(of: column), let fields = column.fields?.fields else {
+            self = .foreign
+            return
         }
+        self = .cells(key, fields: fields, deleted: fields.filter { dataset.schema.field($0) == nil })
     }
 
     var areOfCells: Bool { if case .cells = self { true } else { false } }
@@ -44,7 +38,7 @@ enum RowVersions: Sendable {
     /// `RowVersion.key` of the row's own version; nil without the secret.
     func digest(of key: [UInt8]) -> UInt32? {
         switch self {
-        case .cells(let secret, _, _), .wholeRows(let secret): secret.digest(of: key)
+        case .cells(let secret, _, _): secret.digest(of: key)
         case .none, .foreign: nil
         }
     }
@@ -76,31 +70,7 @@ enum RowVersions: Sendable {
         guard let own = digest(of: row.key) else {
             return stored != nil ? .conflict : row.version == nil ? .new : .gone
         }
-        guard case .wholeRows(let secret) = self, let shown = row.version, shown.key == own else {
-            // The writer has added the row, or has sorted the other columns without the versions.
-            return stored != nil ? .conflict : downloaded.contains(own) ? .gone : .new
-        }
-        guard secret.wholeRowVersion(of: row.key, row.values) != shown else { return .outdated }
-        guard let now = stored?.fields.map({ ($0.id, $0.value) }) else { return .gone }
-        guard secret.wholeRowVersion(of: row.key, now) != shown else { return .changed }
-        // Columns that the writer has removed may still be as they were.
-        let rest = now.filter { field, _ in !row.values.contains { $0.0 == field } }
-        return secret.wholeRowVersion(of: row.key, row.values + rest) == shown ? .outdated : .conflict
-    }
-
-    /// Leaves out the values of a conflicting row that differ because the other writer has changed them. The digest of
-    /// a whole row shows which these are, unless both have changed one field.
-    func ownChanges(among values: [(FieldID, Value)], of row: MappedRecord, _ stored: Record) -> [(FieldID, Value)] {
-        guard case .wholeRows(let secret) = self, (2...Self.mergedFieldsMax).contains(values.count) else {
-            return values
-        }
-        for choice in 1..<(1 << values.count) - 1 {
-            let theirs = values.indices.filter { choice >> $0 & 1 == 1 }.map { values[$0] }
-            let unedited = FieldMask(theirs.map(\.0))
-            let shown = stored.fields.filter { !unedited.contains($0.id) }.map { ($0.id, $0.value) } + theirs
-            guard secret.wholeRowVersion(of: row.key, shown) == row.version else { continue }
-            return values.filter { !unedited.contains($0.0) }
-        }
-        return values
+        // The writer has added the row, or has sorted the other columns without the versions.
+        return stored != nil ? .conflict : downloaded.contains(own) ? .gone : .new
     }
 }

@@ -15,7 +15,7 @@ package struct ChosenChanges: Sendable {
 
     /// Whether the change is to be written.
     package func writes(_ change: RecordChange) -> Bool {
-        guard change.kind.needsChoice else { return change.kind != .outdated }
+        guard change.kind.needsChoice else { return true }
         return lines.contains(change.line) || hasAllConflicts && change.isEditedConflict
     }
 }
@@ -61,11 +61,14 @@ package final class StoredChanges: RecordSource {
             return try bytes.reading { reader throws(DecodingError) in
                 var changes: [RecordChange] = []
                 while !reader.isAtEnd {
+                    guard let kind = RecordChange.Kind(rawValue: try reader.readUInt8()) else {
+                        throw .invalid(at: reader.position - 1, "unknown kind of change")
+                    }
                     changes.append(
                         RecordChange(
-                            kind: RecordChange.Kind(rawValue: try reader.readUInt8()) ?? .outdated,
-                            line: Int(clamping: try reader.readUInt64()), operation: try WriteOperation(from: &reader),
-                            old: try WriteOperation(from: &reader).fields, isEditedConflict: try reader.readBool()))
+                            kind: kind, line: Int(clamping: try reader.readUInt64()),
+                            operation: try WriteOperation(from: &reader), old: try WriteOperation(from: &reader).fields,
+                            isEditedConflict: try reader.readBool()))
                 }
                 return changes
             }

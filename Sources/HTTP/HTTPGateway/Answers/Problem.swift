@@ -99,6 +99,10 @@ package struct Problem: Error, Equatable, Sendable {
     /// The cluster refuses the certificate of this program, which no caller can do anything about.
     static let serviceRefused = Problem(.unavailable, detail: "the cluster does not know this service")
 
+    /// The cluster is below `Level.oldestServed`.
+    package static let awaitsUpgrade: Problem = Problem(.unavailable)
+        .saying("the cluster waits for an upgrade: the data centre must run kho cluster upgrade")
+
     /// The method has no meaning here.
     package static func method(allowed: [HTTPMethod]) -> Problem {
         let list = allowed.map(\.rawValue).joined(separator: ", ")
@@ -140,6 +144,7 @@ extension Problem {
     ///   - hasToken: the caller came with a token; otherwise it is this program that the cluster does not know.
     package init(_ error: KhoError, fields: [FieldDefinition] = [], hasToken: Bool) {
         switch error {
+        case _ where error.awaitsUpgrade: self = .awaitsUpgrade
         case let .node(error):
             if error.errorClass == .unauthenticated {
                 self = hasToken && error.cause == nil ? .tokenRefused : .serviceRefused

@@ -19,9 +19,7 @@ extension DatasetPages where Host == OpenDataPages {
                 words.say("Read one record"), words.say("Replace KEY with its key, escaped as in URLs."), "/records/KEY"
             ),
         ]
-        let search = dataset.searched.first.map {
-            dataset.hasQuestions ? "\($0.name) CONTAINS WORDS 'an'" : "fold(\($0.name)) STARTS WITH 'a'"
-        }
+        let search = dataset.searched.first.map { "\($0.name) CONTAINS WORDS 'an'" }
         if let condition = search ?? dataset.fields.first.map({ "\($0.name) IS NOT NULL" }) {
             examples.append(
                 example(words.say("Search and filter"), words.apiSearchText, "/records", "where=\(condition)"))

@@ -16,7 +16,7 @@ extension WebService {
         do throws(Problem) { return try await unpausedPage(path, browser, copy, request) } catch {
             guard error.number == WireError.paused.number else { throw error }
             // The dataset's own page has the pause's end and reason.
-            return Self.page(try await browser.open(published).pages.overview(nil), status: .forbidden)
+            return Self.page(browser.open(published).pages.overview(nil), status: .forbidden)
         }
     }
 
@@ -30,11 +30,11 @@ extension WebService {
             throw Problem(.node(.paused), hasToken: false)
         case (nil, _):
             let page = try await copy.page("\(language.path)/datasets/\(published.code)") { () throws(Problem) in
-                var (reader, pages) = try await browser.open(published)
+                var (reader, pages) = browser.open(published)
                 guard published.pause?.hasBegun != true else { return pages.overview(nil).bytes }
-                let all = RecordChoice(of: reader.dataset)
                 do throws(Problem) {
-                    let listing = try await reader.listing(all, size: Limits.webShownRecords, hasFilters: false)
+                    let listing = try await reader.listing(
+                        RecordChoice(), size: Limits.webShownRecords, hasFilters: false)
                     return pages.overview(listing).bytes
                 } catch {
                     // The pause has begun since the copy was taken.
@@ -43,7 +43,7 @@ extension WebService {
                 }
             }
             return Self.document(Self.html, page)
-        case ("api", 1): return Self.page(try await browser.open(published).pages.api)
+        case ("api", 1): return Self.page(browser.open(published).pages.api)
         default: return try await browser.page(path, request.target.query)
         }
     }

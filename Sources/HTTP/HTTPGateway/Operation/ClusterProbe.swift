@@ -91,6 +91,7 @@ package final class ClusterProbe: Sendable {
     /// The explanation for a client with this certificate.
     static func explanation(_ error: KhoError, certificate: String) -> String {
         let reload: String = "systemctl reload kho-http (or kho stop and kho start)"
+        if error.awaitsUpgrade { return "the cluster serves no client: \(error)\n  try: kho cluster upgrade" }
         if isOfOwnFiles(error) {
             return "no query node can be reached with \(certificate): \(error)\n"
                 + "  try: copy the current certificate, key and ca.crt over the files in [tls], then \(reload)"

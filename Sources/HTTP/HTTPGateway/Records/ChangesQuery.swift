@@ -82,8 +82,6 @@ extension Problem {
                 ask again with the same since after midnight in Vietnam (Retry-After), or ask the dataset's owner to \
                 raise recordsADay of the agreement
                 """)
-        case ErrorCode.unsupported.rawValue:
-            saying("the cluster's version cannot tell changes: ask the data centre to upgrade it")
         default: self
         }
     }

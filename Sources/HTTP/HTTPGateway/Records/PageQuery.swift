@@ -106,7 +106,7 @@ enum RecordKey {
         return key
     }
 
-    /// Says why the cluster has refused a key. It is not refused here, because that depends on the cluster's level.
+    /// Says why the cluster has refused a key. It is not refused here, because old records may have such a key.
     static func explain(_ problem: inout Problem, key: [UInt8]) {
         // A node names the rule for keys as a whole, or nothing.
         let mayBeOfKey: Bool =

@@ -34,10 +34,9 @@ extension Caller {
             let text = RecordText(view, fields: fields)
             // One more than asked for tells whether there is a next page. Only the public never causes a line by it.
             let asked = self.kind == .anonymous && isByKey ? query.limit + 1 : query.limit
-            let selection = view.forNode(query.selection)
             var batches = CallerScan(
-                caller: self, dataset: view.description.id, selection: selection, order: query.order, limit: asked,
-                batchRecords: asked, options: options, token: try query.token(), isSteady: false)
+                caller: self, dataset: view.description.id, selection: query.selection, order: query.order,
+                limit: asked, batchRecords: asked, options: options, token: try query.token(), isSteady: false)
             var page = RecordPage()
             var last: [UInt8] = []
             var goesOn = false
@@ -72,7 +71,7 @@ extension Caller {
                     goesOn = true
                     if page.disclosure == 0, !view.maySort(by: query.order) {
                         goesOn = await self.mayHaveMore(
-                            view, selection, query.order, options, after: last, batches.token, until: end)
+                            view, query.selection, query.order, options, after: last, batches.token, until: end)
                     }
                     break
                 }

@@ -1,9 +1,10 @@
 /// The `%` escapes of URLs (RFC 3986, 2.1).
 package enum PercentEncoding {
     private static let digits = Array("0123456789ABCDEF".utf8)
-    /// The bytes that need no escape in a path segment or a query value.
-    private static let plain = Set(
-        "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~'(),*:@!".utf8)
+    /// The bytes that need no escape anywhere (RFC 3986, 2.3).
+    fileprivate static let unreserved = Set("ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~".utf8)
+    /// Those that need none in a path segment or a query value.
+    private static let plain = unreserved.union("'(),*:@!".utf8)
 
     /// The decoded text; nil if an escape is malformed or the bytes are not UTF-8.
     package static func decoded(_ part: some Collection<UInt8>, plusIsSpace: Bool = false) -> String? {
@@ -24,7 +25,9 @@ package enum PercentEncoding {
     package static func decoded(_ text: String) -> String? { decoded(text.utf8) }
 
     /// The text as a part of a path, or as the value of a parameter.
-    package static func encoded(_ text: String) -> String {
+    package static func encoded(_ text: String) -> String { escaping(text, except: plain) }
+
+    fileprivate static func escaping(_ text: String, except plain: Set<UInt8>) -> String {
         var out: [UInt8] = []
         for byte in text.utf8 {
             if plain.contains(byte) {
@@ -47,19 +50,6 @@ package enum PercentEncoding {
 }
 
 extension String {
-    /// The text as a part of an address: every byte but letters, digits and `-._~` by its number (RFC 3986, 2.1).
-    var percentEncoded: String {
-        let plain = Array("-._~".utf8)
-        return utf8.reduce(into: "") { out, byte in
-            let isPlain =
-                (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte)
-                || (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(byte)
-                || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(byte) || plain.contains(byte)
-            if isPlain {
-                out.unicodeScalars.append(Unicode.Scalar(byte))
-            } else {
-                out += "%" + (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: true)
-            }
-        }
-    }
+    /// The text as a part of a page's link. A browser escapes nothing more in it, so its length is final.
+    var percentEncoded: String { PercentEncoding.escaping(self, except: PercentEncoding.unreserved) }
 }

@@ -58,13 +58,12 @@ extension Caller {
     ) async throws(Problem) -> CountTally {
         try view.check(group: group)
         let options = ReadOptions(consistency: consistency, context: context)
-        let sent = view.forNode(selection)
         let lacksList: Bool = view.description.schema.field(named: group)?.codeList == nil
         var tally = CountTally()
         repeat {
             do throws(KhoError) {
                 let step = try await countStep(
-                    view.description.id, sent, group: group, tally.token, options, hasBegun: !tally.token.isEmpty)
+                    view.description.id, selection, group: group, tally.token, options, hasBegun: !tally.token.isEmpty)
                 tally.add(step)
                 // A node bounds the values of one step only.
                 if lacksList, tally.hasTooManyValues { throw KhoError.node(.tooManyValues) }

@@ -151,9 +151,8 @@ private struct FileDownload {
             fields += dataset.schema.fields.filter { $0.id == id }
         }
         let options = ReadOptions(fields: asked, consistency: caller.consistency, context: context)
-        let selection = view.forNode(query.selection)
         var batches = CallerScan(
-            caller: caller, dataset: dataset.id, selection: selection, order: query.order, limit: 100,
+            caller: caller, dataset: dataset.id, selection: query.selection, order: query.order, limit: 100,
             batchRecords: 100, options: options, token: try query.token(), isDownload: isDownload)
         let first: [ScanBatch.Row]
         do throws(KhoError) { first = try await batches.next() ?? [] } catch {
@@ -161,7 +160,7 @@ private struct FileDownload {
         }
         // The first records need a token that has not expired, and the others do not.
         let rest = CallerScan(
-            caller: caller.lasting, dataset: dataset.id, selection: selection, order: query.order,
+            caller: caller.lasting, dataset: dataset.id, selection: query.selection, order: query.order,
             batchRecords: batchRecords, options: options, token: batches.token, isDownload: true, hasBegun: true)
         let download = FileDownload(
             view: view, columns: RecordColumns(keyName: dataset.keyName, fields: fields), dialect: query.dialect,

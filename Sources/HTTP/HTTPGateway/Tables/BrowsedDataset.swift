@@ -6,23 +6,9 @@ struct BrowsedDataset: Sendable {
     let published: PublishedDataset
     /// The code lists of its fields, as far as the reader sees them.
     let codeLists: [FieldID: PublishedDataset]
-    /// The node knows `fold` and groups. Nodes before release 0.4.0 do not.
-    let canOrderAndGroup: Bool
-    /// The node has `Feature.questions`: words, the key in filters, orders without an index, and groups of any text.
-    let hasQuestions: Bool
-    /// The node has `Feature.alphabet`.
-    let hasAlphabet: Bool
-    /// The node has `Feature.wideSearch`. Others look for words in `Limits.filterWordColumns` columns.
-    var hasWideSearch: Bool = true
 
-    init(
-        _ dataset: PublishedDataset, of catalogue: OpenCatalogue, canOrderAndGroup: Bool = true,
-        hasQuestions: Bool = true, hasAlphabet: Bool = true
-    ) {
+    init(_ dataset: PublishedDataset, of catalogue: OpenCatalogue) {
         published = dataset
-        self.canOrderAndGroup = canOrderAndGroup
-        self.hasQuestions = canOrderAndGroup && hasQuestions
-        self.hasAlphabet = canOrderAndGroup && hasQuestions && hasAlphabet
         codeLists = dataset.schema.fields.reduce(into: [:]) { lists, field in
             lists[field.id] = field.codeList.flatMap { id in catalogue.datasets.first { $0.id == id } }
         }
@@ -41,21 +27,15 @@ struct BrowsedDataset: Sendable {
     }
 
     /// The columns that a condition or an order can name.
-    var compared: [FieldDefinition] { hasQuestions ? fields + [key] : fields }
+    var compared: [FieldDefinition] { fields + [key] }
 
-    /// The comparisons that the node knows.
-    var operators: [ColumnCondition.Operator] {
-        ColumnCondition.Operator.allCases.filter { canOrderAndGroup && (hasQuestions || !$0.takesWords) }
-    }
-
-    /// The fields in which the search looks for words, names first: a limit leaves out the last ones. Where columns are
-    /// scarce, codes are found through their lists alone.
+    /// The fields in which the search looks for words, names first: a limit leaves out the last ones.
     var worded: [FieldDefinition] {
         let texts = searched
         func isName(_ field: FieldDefinition) -> Bool {
             field.id == texts.first?.id || field.name.hasPrefix("ten_") || field.name.hasSuffix("_name")
         }
-        let codes = hasWideSearch ? fields.filter { codeLists[$0.id] != nil } : []
+        let codes = fields.filter { codeLists[$0.id] != nil }
         return texts.filter(isName) + texts.filter { !isName($0) } + codes
     }
 
@@ -68,16 +48,13 @@ struct BrowsedDataset: Sendable {
     private var grouped: [FieldDefinition] { mayCount ? fields.filter { $0.sensitivity < .personal } : [] }
 
     /// The fields whose values are counted on request.
-    var counted: [FieldDefinition] { hasQuestions ? grouped.filter(\.kind.isCounted) : filtered }
+    var counted: [FieldDefinition] { grouped.filter(\.kind.isCounted) }
 
     /// The fields whose values are always counted and offered as filters.
-    var filtered: [FieldDefinition] {
-        canOrderAndGroup ? grouped.filter { $0.kind == .bool || codeLists[$0.id] != nil } : []
-    }
+    var filtered: [FieldDefinition] { grouped.filter { $0.kind == .bool || codeLists[$0.id] != nil } }
 
     /// The text fields that can be searched, first the one that most people mean.
     var searched: [FieldDefinition] {
-        guard canOrderAndGroup else { return [] }
         let texts = fields.filter { $0.kind == .string && codeLists[$0.id] == nil }
         let first =
             texts.first { published.orders.contains(Column($0.id, isFolded: true).text($0.name)) }
@@ -87,18 +64,17 @@ struct BrowsedDataset: Sendable {
 
     /// The column by which an index sorts this field; nil without one. Folded text comes nearest to the alphabet.
     func indexedOrder(by field: FieldDefinition) -> String? {
-        guard canOrderAndGroup else { return nil }
-        return [Column(field.id, isFolded: true).text(field.name), field.name].first(where: published.orders.contains)
+        [Column(field.id, isFolded: true).text(field.name), field.name].first(where: published.orders.contains)
     }
 
     /// The column by which the node can sort this field, at least in a small dataset.
     func order(by field: FieldDefinition) -> String? {
         let mayBeSmall: Bool = (published.figures?.records ?? 0) <= Limits.webSmallRecords
-        if hasAlphabet, mayBeSmall, field.kind == .string, field.codeList == nil {
+        if mayBeSmall, field.kind == .string, field.codeList == nil {
             return WrittenOrder.alphabetical(field.name)
         }
         if let indexed = indexedOrder(by: field) { return indexed }
-        guard hasQuestions, field.kind != .bytes, field.kind != .list else { return nil }
+        guard field.kind != .bytes, field.kind != .list else { return nil }
         return field.kind == .string && field.id != KeyColumn.id ? "fold(\(field.name))" : field.name
     }
 }

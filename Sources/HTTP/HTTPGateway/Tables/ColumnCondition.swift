@@ -35,7 +35,6 @@ struct ColumnCondition: Equatable, Sendable {
         case noWord
         case tooLong
         case tooMany
-        case tooManyWordColumns
     }
 
     /// A field, or `BrowsedDataset.key`.

@@ -4,26 +4,21 @@ import Reports
 
 /// The forms that search and that add a condition. Each keeps the rest of the choice in hidden fields.
 extension DatasetPages {
-    /// The search form. Empty where the node cannot search.
+    /// The search form.
     func searchForm(_ choice: RecordChoice) -> HTML {
-        guard dataset.canOrderAndGroup else { return "" }
         let key = (name: dataset.published.keyName, title: keyTitle)
         let chosen: String = choice.searched.name(in: dataset)
         let columns: [(name: String, title: String)] = dataset.searched.map { ($0.name, $0.shownTitle) }
-        var list: HTML = options(columns + [key], chosen: chosen)
-        var (label, hint) = (words.say("Begins with"), words.beginningHint)
-        if dataset.hasQuestions {
-            let all: HTML = options([("", words.say("All text columns"))], chosen: chosen)
-            list = "\(all)<optgroup label=\"\(words.say("The beginning of"))\">\(list)</optgroup>"
-            label = words.say("Search for")
-            if chosen.isEmpty { hint = words.wordsHint }
-        }
+        let all: HTML = options([("", words.say("All text columns"))], chosen: chosen)
+        let single: HTML = options(columns + [key], chosen: chosen)
+        let list: HTML = "\(all)<optgroup label=\"\(words.say("The beginning of"))\">\(single)</optgroup>"
+        let hint = chosen.isEmpty ? words.wordsHint : words.beginningHint
         // What the browser cuts is long enough for `TypedValue.searchText` to drop the broken word.
         let length = "\(Limits.webQuestionBytes)"
         return """
             <form role="search" class="fields" action="\(address)/records" \(site.method)>
             <p><label for="in">\(words.say("Search in"))</label><select id="in" name="in">\(list)</select></p>
-            <p class="text"><label for="q">\(label)</label>\
+            <p class="text"><label for="q">\(words.say("Search for"))</label>\
             <input type="search" id="q" name="q" value="\(choice.text)" maxlength="\(length)" \
             aria-describedby="hint"></p>
             <button>\(words.say("Search"))</button>\(hidden(choice.withoutText))
@@ -34,11 +29,12 @@ extension DatasetPages {
 
     /// The form that adds a condition. It is folded away unless it has a refused one.
     func conditionForm(_ choice: RecordChoice) -> HTML {
-        guard dataset.canOrderAndGroup else { return "" }
         let columns: [(name: String, title: String)] = dataset.compared.map {
             ($0.name, $0.id == KeyColumn.id ? keyTitle : $0.shownTitle)
         }
-        let operators: [(name: String, title: String)] = dataset.operators.map { ($0.rawValue, words.phrase($0)) }
+        let operators: [(name: String, title: String)] = ColumnCondition.Operator.allCases.map {
+            ($0.rawValue, words.phrase($0))
+        }
         let state: HTML = choice.draft.column.isEmpty ? "" : " open"
         return """
             <details class="screen"\(state)><summary>\(words.say("Add a condition on a column"))</summary>
@@ -96,8 +92,7 @@ extension DatasetPages {
             other.text = other.searched == .words && !other.text.isEmpty ? "\(other.text) \(value)" : value
             other.searched = .words
             let offer: HTML = link(to: other, "", "\(words.searchInstead(value))")
-            let shown: HTML = dataset.hasQuestions ? offer : ""
-            paragraphs.append("<p class=\"notice\">\(words.comparedByCode(condition.column)) \(shown)</p>\n")
+            paragraphs.append("<p class=\"notice\">\(words.comparedByCode(condition.column)) \(offer)</p>\n")
         }
         return "\(paragraphs)"
     }

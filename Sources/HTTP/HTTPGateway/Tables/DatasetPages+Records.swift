@@ -70,7 +70,7 @@ extension DatasetPages {
             let content: HTML = "<span class=\"unseen\">\(words.say("Remove")) </span>\($0.text)\(cross)"
             return "<li>\(link(to: $0.without, " class=\"chip\"", content))</li>"
         }
-        let all = link(to: RecordChoice(of: dataset).sorted(choice.sort), "", "\(words.say("Clear all"))")
+        let all = link(to: RecordChoice().sorted(choice.sort), "", "\(words.say("Clear all"))")
         let clear: HTML = parts.count > 1 ? "<li class=\"screen\">\(all)</li>" : ""
         return "<ul class=\"conditions\">\(items)\(clear)</ul>\n"
     }
@@ -101,7 +101,7 @@ extension DatasetPages {
             <dl class="record"><div><dt>\(isolated: published.shownKeyTitle)</dt><dd>\(isolated: key)</dd></div>
             \(rows)</dl>
             \(site.editing(key, back: back))\
-            <p class="screen">\(way)\(link(to: RecordChoice(of: dataset), "", "\(all)"))\(api)</p>
+            <p class="screen">\(way)\(link(to: RecordChoice(), "", "\(all)"))\(api)</p>
             """)
     }
 
@@ -116,7 +116,7 @@ extension DatasetPages {
             shown = link(toRecord: text, in: list, named(text, in: field, names))
         }
         guard dataset.published.actions.contains(.scan) else { return shown }
-        let same = RecordChoice(of: dataset).filtering(field, by: RecordChoice.Filter.text(of: value))
+        let same = RecordChoice().filtering(field, by: RecordChoice.Filter.text(of: value))
         return
             """
             \(shown) <small class=\"screen\">· \(link(to: same, "", "\(words.say("records with this value"))"))</small>
@@ -127,7 +127,7 @@ extension DatasetPages {
 
     /// The page for an address that asks for what the dataset does not offer. It repeats nothing of the address.
     var wrongChoice: HTML {
-        let way = link(to: RecordChoice(of: dataset), "", "\(words.say("All records"))")
+        let way = link(to: RecordChoice(), "", "\(words.say("All records"))")
         return site.message(words.say("This selection cannot be shown"), words.wrongChoiceText, way: way, in: language)
     }
 

@@ -12,7 +12,7 @@ extension DatasetReader {
         var choice = choice
         let key = KeptSearches.Key(
             dataset: dataset.published.id, policy: dataset.published.policy, language: language,
-            hasWideSearch: dataset.hasWideSearch, query: choice.firstPage.parameters(of: dataset).query)
+            query: choice.firstPage.parameters(of: dataset).query)
         if !choice.isFirstPage, let kept = source.searches.search(of: key) {
             choice.search = kept
         } else {
@@ -32,7 +32,7 @@ extension DatasetReader {
             if let all = shortLists[list.id], all.isComplete {
                 codes[field.id] = all
             } else {
-                codes[field.id] = await usedCodes(of: list, by: await counter.counts(of: field, .init(of: dataset)))
+                codes[field.id] = await usedCodes(of: list, by: await counter.counts(of: field, RecordChoice()))
             }
         }
         return codes

@@ -134,11 +134,10 @@ struct DatasetReader {
 
     /// Whether the node sorts and groups the whole dataset without an index. Nil while its size is not known.
     private mutating func isSmall() async -> Bool? {
-        guard dataset.hasQuestions else { return false }
         if let figures = dataset.published.figures { return figures.records <= Limits.webSmallRecords }
         // The node refuses an order if there are too many records after all.
         guard dataset.mayCount else { return true }
-        let all: Tally = await tally(RecordChoice(of: dataset), by: nil) { $0.records > Limits.webSmallRecords }
+        let all: Tally = await tally(RecordChoice(), by: nil) { $0.records > Limits.webSmallRecords }
         guard all.records <= Limits.webSmallRecords else { return false }
         return all.isComplete ? true : nil
     }
@@ -149,7 +148,7 @@ struct DatasetReader {
         func values(_ tally: Tally) -> Int { tally.groups.count - (tally.groups[""] == nil ? 0 : 1) }
         let few: ClosedRange<Int> = Limits.webTextFilterValues
         for field in dataset.searched where dataset.counted.contains(field) {
-            let all: Tally = await tally(RecordChoice(of: dataset), by: field) { values($0) > few.upperBound }
+            let all: Tally = await tally(RecordChoice(), by: field) { values($0) > few.upperBound }
             if !all.isComplete, values(all) <= few.upperBound { listing.hasAllFilters = false }
             guard all.isComplete, few.contains(values(all)),
                 all.groups.contains(where: { !$0.key.isEmpty && $0.value > 1 })

@@ -12,7 +12,6 @@ final class KeptSearches: Sendable {
         /// The policy index: no search outlives a change of rights.
         let policy: LogIndex
         let language: Language
-        let hasWideSearch: Bool
         /// The query string of the first page.
         let query: String
     }

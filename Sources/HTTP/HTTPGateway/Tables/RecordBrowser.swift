@@ -23,11 +23,11 @@ package struct RecordBrowser<Host: TableSite>: Sendable {
             guard let (record, current) = try await open(published).reader.record(key) else {
                 return nil
             }
-            let (reader, pages) = try await open(current)
+            let (reader, pages) = open(current)
             let back = site.isPublic ? "" : query.first { $0.name == "back" }?.value ?? ""
             return WebService.page(pages.record(record, names: await reader.names(of: [], and: [record]), back: back))
         case ("records", 1), ("values", 2):
-            let (reader, pages) = try await open(published)
+            let (reader, pages) = open(published)
             guard let asked = RecordChoice(query, of: reader.dataset, in: language) else {
                 return WebService.page(pages.wrongChoice, status: .badRequest)
             }
@@ -42,16 +42,8 @@ package struct RecordBrowser<Host: TableSite>: Sendable {
         }
     }
 
-    func open(_ published: PublishedDataset) async throws(Problem) -> (reader: DatasetReader, pages: DatasetPages<Host>)
-    {
-        let features: UInt64
-        do throws(KhoError) {
-            features = try await caller.client.features(deadline: .milliseconds(queries.bounds.answerMilliseconds))
-        } catch { throw caller.problem(error) }
-        var dataset = BrowsedDataset(
-            published, of: catalogue, canOrderAndGroup: features & Feature.orderAndGroups != 0,
-            hasQuestions: features & Feature.questions != 0, hasAlphabet: features & Feature.alphabet != 0)
-        dataset.hasWideSearch = features & Feature.wideSearch != 0
+    func open(_ published: PublishedDataset) -> (reader: DatasetReader, pages: DatasetPages<Host>) {
+        let dataset = BrowsedDataset(published, of: catalogue)
         return (
             DatasetReader(dataset, in: language, as: caller, queries),
             DatasetPages(site: site, dataset: dataset, language: language)

@@ -54,7 +54,7 @@ struct RecordChoice: Equatable, Sendable {
 
     /// What is searched for; empty for no search.
     var text = ""
-    var searched: Scope
+    var searched: Scope = .words
     /// The search for the words of `text`; nil without one.
     var search: WordSearch?
     private(set) var conditions: [ColumnCondition] = []
@@ -73,15 +73,11 @@ struct RecordChoice: Equatable, Sendable {
     var seen: UInt64 = 0
 
     /// All records from the first on.
-    init(of dataset: BrowsedDataset) {
-        searched = dataset.searched.first.map { Scope.beginning($0) } ?? .keyPrefix
-        if dataset.hasQuestions { searched = .words }
-    }
+    init() {}
 
     /// Parses a page's query. Returns nil if the parameters ask for what the dataset does not offer. A hidden field is
     /// an unknown one.
     init?(_ query: [RequestTarget.Parameter], of dataset: BrowsedDataset, in language: Language = .english) {
-        self.init(of: dataset)
         for parameter in query {
             guard take(parameter.name, TextRules.normalised(parameter.value), dataset) else { return nil }
         }
@@ -93,26 +89,22 @@ struct RecordChoice: Equatable, Sendable {
         if !draft.column.isEmpty, !add(draft, typedIn: language, dataset) { return nil }
         if failure == nil { draft = Draft() }
         guard !text.isEmpty, searched != .keyPrefix else { return }
-        if searched == .words {
-            prepareSearch(in: dataset)
-            if !dataset.hasWideSearch, wordConditions >= Limits.filterWordColumns { failure = .tooManyWordColumns }
-        }
+        if searched == .words { prepareSearch(in: dataset) }
         // Punctuation alone folds to nothing, with which every text begins.
         if searched == .words ? search == nil : Fold.text(text).isEmpty { failure = .noWord }
     }
 
     /// Makes `search` of the text, with these names of codes.
     mutating func prepareSearch(in dataset: BrowsedDataset, codes: [FieldID: WordSearch.Codes] = [:]) {
-        search = WordSearch(text, in: dataset, codes: codes, beside: columnTerms, otherWordColumns: wordConditions)
+        search = WordSearch(text, in: dataset, codes: codes, beside: columnTerms)
     }
 
-    private var wordConditions: Int { conditions.count(where: { $0.comparison.takesWords }) }
     private var columnTerms: [String] { filters.map(\.term) + conditions.map(\.filter) }
 
     /// Adds a condition, or sets `failure`. Returns false for what no form sends.
     private mutating func add(_ draft: Draft, typedIn language: Language?, _ dataset: BrowsedDataset) -> Bool {
         guard let column = dataset.compared.first(where: { $0.name == draft.column }),
-            let comparison = dataset.operators.first(where: { $0.rawValue == draft.comparison })
+            let comparison = ColumnCondition.Operator(rawValue: draft.comparison)
         else { return false }
         do throws(ColumnCondition.Failure) {
             let condition = try ColumnCondition(column, comparison, draft.value, typedIn: language)
@@ -221,7 +213,7 @@ struct RecordChoice: Equatable, Sendable {
     func byWords(_ dataset: BrowsedDataset) -> RecordChoice? {
         guard case .beginning(let field) = searched else { return nil }
         var choice = withoutText
-        choice.searched = RecordChoice(of: dataset).searched
+        choice.searched = .words
         let words = Draft(column: field.name, comparison: ColumnCondition.Operator.hasWords.rawValue, value: text)
         guard choice.add(words, typedIn: nil, dataset), choice.failure == nil else { return nil }
         return choice

@@ -47,24 +47,17 @@ struct WordSearch: Equatable, Sendable {
     /// - Parameters:
     ///   - codes: those of the fields in `dataset.codeLists`.
     ///   - others: the other terms of the filter.
-    ///   - otherWordColumns: how many of those look for words.
-    init?(
-        _ text: String, in dataset: BrowsedDataset, codes: [FieldID: Codes], beside others: [String],
-        otherWordColumns: Int
-    ) {
+    init?(_ text: String, in dataset: BrowsedDataset, codes: [FieldID: Codes], beside others: [String]) {
         let words = Self.words(of: text)
         guard !words.isEmpty else { return nil }
         var groups = Self.groups(of: Array(words.prefix(Limits.filterWords)), dataset, codes)
         Self.addAmounts(in: text, to: &groups, dataset)
-        let columnsMax = dataset.hasWideSearch ? Int.max : max(Limits.filterWordColumns - otherWordColumns, 1)
-        var texts = Array(dataset.worded.prefix(columnsMax - 1))
+        var texts = dataset.worded
         var missed = Set(dataset.fields.filter { codes[$0.id]?.isComplete == false }.map(\.name))
         func fittingTerm() -> String? {
             let columns = (texts + [dataset.key]).map(\.name)
             let distinct = Self.distinct(groups)
-            guard distinct.count * columns.count <= columnsMax,
-                distinct.allSatisfy({ $0.size <= Limits.webSearchedValues })
-            else { return nil }
+            guard distinct.allSatisfy({ $0.size <= Limits.webSearchedValues }) else { return nil }
             let term = distinct.map { Self.term(of: $0, in: columns) }.joined(separator: " AND ")
             return Self.fits(term, beside: others, dataset) ? term : nil
         }

@@ -57,8 +57,6 @@ extension Words {
         case .wordCount, .noWord:
             let most: String = number(UInt64(Limits.filterWords))
             return say("Type 1 to \(most) words. Punctuation is not searched.")
-        case .tooManyWordColumns:
-            return say("That looks for words in too many columns. Remove the search, or a condition on words.")
         case .tooLong:
             let (values, bytes) = (number(UInt64(Limits.webConditionValues)), number(UInt64(Limits.webQuestionBytes)))
             return say("A condition has at most \(values) values and \(bytes) bytes. Shorten it.")

@@ -69,7 +69,7 @@ package struct FileUpload: Sendable {
             return try await OpenedFile(file, arguments.hints, for: view.description, isWhole: arguments.isWhole) {
                 try? await caller.client.describe(code: $0)
             } codeDigits: {
-                await CodeDigits(of: view.description, by: caller.client, context: context)
+                await CodeDigits(of: view.description, by: caller.client)
             }
         } catch {
             let missing = error.unknownField.map(MissingRight.init(field:))
@@ -157,9 +157,7 @@ package struct FileUpload: Sendable {
             .init("read", .int(Int64(progress.read))), .init("written", .int(Int64(progress.written))),
             .init("unchanged", .int(Int64(progress.unchanged))), .init("rejected", .int(Int64(progress.rejected))),
         ]
-        if input.versions(of: view.description) != nil {
-            members.append(.init("outdated", .int(Int64(summary.plan.count(.outdated)))))
-        }
+        if input.versions(of: view.description) != nil { members.append(.init("outdated", 0)) }
         if arguments.isDryRun { members.append(.init("dryRun", true)) }
         members.append(.init("assumed", .array(input.assumptions.map { .string($0.form) })))
         for (name, fields) in [("kept", input.kept), ("cleared", input.cleared)] where !fields.isEmpty {

@@ -109,10 +109,8 @@ struct UploadReader {
         let isQuoted = bytes.count > 1 && bytes.first == UInt8(ascii: "'") && bytes.last == UInt8(ascii: "'")
         let bytes = isQuoted ? Array(bytes[1..<(bytes.count - 1)]) : bytes
         if let text = String(validating: bytes, as: UTF8.self) { return text }
-        var form = TextForm(), text: [UInt8] = []
-        form.encoding = .windows1258
-        var blocks = TextBlocks(InputFile(bytes, name: ""), form)
-        while (try? blocks.append(to: &text)) == true {}
+        var text: [UInt8] = []
+        bytes.withUnsafeBytes { TextEncoding.windows1258.decode($0, into: &text) }
         return String(decoding: text, as: UTF8.self)
     }
 }

@@ -46,7 +46,7 @@ struct ProposalForm: Form {
             controls.fields(
                 say("Which fields do you need?"), hint: say("Tick only those that the purpose needs."),
                 key: dataset.key, dataset.fields),
-            controls.actions(say("How will you use the records?"), dataset.actions(for: visit)),
+            controls.actions(say("How will you use the records?"), dataset.actions),
             controls.paragraph(
                 "purpose", say("Purpose"),
                 hint: say("Name the task and its legal basis. If you need only some records, say which.")),

@@ -16,6 +16,8 @@ struct Agency: Sendable {
         query.opened = address.section == .datasets ? address.path.dropFirst().first ?? "" : ""
         query.withGroups = address.section == .datasets && (address.path.count == 2 || address.isPage("offer"))
         let pages: [Document] = try await caller.pages(of: .agency, query.document)
+        // A node that serves so low a level ignores parts of the queries that the pages send.
+        guard Level(rawValue: UInt16(clamping: pages[0]["level"]?.int ?? 0)).isServed else { throw .awaitsUpgrade }
         document = pages[0]
         datasets = pages.flatMap { $0.list("datasets") }.map(Dataset.init)
     }
@@ -32,8 +34,6 @@ struct Agency: Sendable {
     var time: Int64 { document["time"]?.int ?? 0 }
     /// A gateway through which the token could read and write records.
     var otherGateway: String? { document.filled("otherGateway") }
-    /// The cluster's level.
-    var level: Level { Level(rawValue: UInt16(clamping: document["level"]?.int ?? 0)) }
     /// Each with `code`, `name`, `size` and `attributes`. Only a dataset's page and its offer have them.
     var groups: [Document] { document.list("groups") }
     /// The active consumers, each with `code` and `name`.

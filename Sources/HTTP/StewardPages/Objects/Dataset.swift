@@ -24,11 +24,8 @@ struct Dataset: Sendable {
     var name: String { document.filled("name") ?? code }
 
     /// The actions that a request or an offer can have.
-    func actions(for visit: Visit) -> [String] {
-        let optional = [
-            "watch": document["changes"] == true, "add": visit.agency.level.knowsAdding,
-            "probe": document["unique"] != nil,
-        ]
+    var actions: [String] {
+        let optional = ["watch": document["changes"] == true, "probe": document["unique"] != nil]
         return ["get", "scan", "count", "watch", "write", "add", "probe"].filter { optional[$0] ?? true }
     }
 

@@ -39,29 +39,12 @@ struct AgreementList {
         request.words = query
         request.labels = SeenAgreement.Standing.allCases.map(words.standing) + [words.say("No last day")]
         let pages = try await visit.caller.pages(of: .agreements, request.document)
-        var shown = pages.flatMap { $0.list("agreements") }.map { SeenAgreement($0) }
-        let needsExtension = pages[0]["extendable"]?.bool ?? shown.contains(where: \.needsExtension)
-        var total = Int(pages[0]["total"]?.int ?? 0)
-        // A node up to release 0.7.0 sends all of them.
-        if pages[0]["total"] == nil {
-            let all = matching(query, among: shown)
-            total = all.count
-            shown = Array(all[rows.place(in: total).rows])
-        }
+        let shown = pages.flatMap { $0.list("agreements") }.map { SeenAgreement($0) }
+        let needsExtension = pages[0]["extendable"] == true
+        let total = Int(pages[0]["total"]?.int ?? 0)
         let pager = words.pager(
             rows, total: total, at: visit.link("/agreements"), [("q", query), ("dataset", dataset)])
         return ("\(table(shown))\(pager)", total, needsExtension)
-    }
-
-    private func matching(_ query: String, among agreements: [SeenAgreement]) -> [SeenAgreement] {
-        let sought = Fold.text(query).split(separator: " ")
-        let found = agreements.filter { one in
-            let text = Fold.text("\(one.datasetName) \(party(one)) \(words.standing(one)) \(last(one)) \(one.code)")
-            return sought.allSatisfy { text.contains($0) }
-        }
-        return Alphabet.sorted(found) { "\($0.datasetName) \(party($0))" }.sorted {
-            $0.standing.rawValue < $1.standing.rawValue
-        }
     }
 
     func table(_ agreements: [SeenAgreement]) -> HTML {

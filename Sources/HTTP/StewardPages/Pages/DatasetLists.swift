@@ -17,12 +17,11 @@ struct DatasetLists {
         var request = CatalogueQuery(words: query)
         request.owner = address.parameter("owner").flatMap { $0.isEmpty ? nil : $0 }
         request.rows = rows
-        // A node up to release 0.7.0 sends all of them, and no owners.
         let pages = try await visit.caller.pages(of: .catalogue, request.document)
-        let total = pages[0]["total"]?.int.map { Int($0) }
+        let total = Int(pages[0]["total"]?.int ?? 0)
         let owners = pages[0].list("owners").map { (code: $0.text("code"), name: $0.text("name")) }
         let pager = words.pager(
-            rows, total: total ?? 0, at: visit.link("/catalogue"), [("q", query), ("owner", request.owner)])
+            rows, total: total, at: visit.link("/catalogue"), [("q", query), ("owner", request.owner)])
         let cards: [HTML] = pages.flatMap { $0.list("datasets") }.map(Dataset.init).map {
             card($0, in: .catalogue, facts: "\(isolated: $0.ownerName) · \(words.sharing($0))")
         }

@@ -67,10 +67,6 @@ struct ErrorPages {
     private func explain(_ problem: Problem, token: String?) -> WebResponse {
         let status: HTTPResponseStatus = problem.status
         switch status {
-        case _ where problem.number == ErrorCode.unsupported.rawValue:
-            return page(
-                status, words.say("The repository needs an upgrade"),
-                words.say("These pages need a newer version of Kho. Ask the data centre to upgrade the query nodes."))
         case .unauthorized where frame.settings.hasTokenInPath:
             return page(
                 status, words.say("You are not signed in"),

@@ -38,7 +38,7 @@ struct Visit: Sendable {
         try await caller.steward(method, body)
     }
 
-    /// The agreements that the query asks for. Nodes up to release 0.7.0 send others on its dataset too.
+    /// The agreements that the query asks for.
     func agreements(_ query: AgreementQuery) async throws(Problem) -> [SeenAgreement] {
         try await caller.pages(of: .agreements, query.document).flatMap { $0.list("agreements") }.map {
             SeenAgreement($0)

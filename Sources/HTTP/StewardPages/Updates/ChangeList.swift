@@ -95,8 +95,8 @@ struct ChangeList: Sendable {
         return "\(title)\(lead)\(all)\(group)\(onlyFirst(examples.count, of: count))"
     }
 
-    /// Versions of other rights do not tell who has changed a value.
-    private var isForeign: Bool { if case .otherRights? = check.origin { true } else { false } }
+    /// Foreign versions do not tell who has changed a value.
+    private var isForeign: Bool { if case .foreign? = check.origin { true } else { false } }
 
     private var offersAll: Bool { plan.editedConflicts > 1 }
 
@@ -112,19 +112,10 @@ struct ChangeList: Sendable {
     /// What others have done since the download, and the file leaves alone.
     var spared: HTML {
         let newer = check.mirror?.newer ?? []
-        var parts: [HTML] = []
-        if plan.count(.outdated) > 0 {
-            let lead = words.say(
-                "These records were changed or deleted. Your rows are as you got them, so they are not written:")
-            parts.append("<p>\(lead)</p>\(keys(plan.examples(.outdated).map(\.key), of: plan.count(.outdated)))")
-            parts.append("<p>\(words.say("To change them, download the list again."))</p>")
-        }
-        if !newer.isEmpty {
-            let lead = words.say("The file lacks these records. They may be newer than it, so they are not deleted:")
-            parts.append("<p>\(lead)</p>\(keys(newer.prefix(ImportPlan.keysMax).map(\.text), of: newer.count))")
-        }
-        return parts.isEmpty
-            ? "" : "\(heading(words.say("Since your download"), plan.count(.outdated) + newer.count))\(parts)"
+        guard !newer.isEmpty else { return "" }
+        let lead = words.say("The file lacks these records. They may be newer than it, so they are not deleted:")
+        let list = keys(newer.prefix(ImportPlan.keysMax).map(\.text), of: newer.count)
+        return "\(heading(words.say("Since your download"), newer.count))<p>\(lead)</p>\(list)"
     }
 
     var link: HTML {
@@ -192,7 +183,6 @@ struct ChangeList: Sendable {
         case .conflict where isForeign: words.say("Has other values")
         case .conflict: words.say("Written meanwhile")
         case .gone: words.say("Deleted meanwhile")
-        case .outdated: words.say("Not edited, so not written")
         }
     }
 

@@ -85,7 +85,7 @@ struct CheckPage {
             (words.say("Rows in the file"), pages.number(check.outcome.progress.read)),
             (words.say("New"), pages.number(plan.count(.new))),
             (words.say("Changed"), pages.number(plan.count(.changed))),
-            (words.say("Unchanged"), pages.number(plan.unchanged + plan.count(.outdated))),
+            (words.say("Unchanged"), pages.number(plan.unchanged)),
             (words.say("For you to decide"), some(plan.count(.conflict, .gone))),
             (words.say("Rejected"), pages.number(rejected)),
             (words.say("To be deleted"), pages.number(check.deletions)),
@@ -101,15 +101,11 @@ struct CheckPage {
         case nil: return nil
         case .otherDataset(let name)?:
             return words.say("This workbook was downloaded from another list, “\(name)”. Is it the right file?")
-        case .otherRights?:
-            return words.say(
-                "This workbook was downloaded with other rights than you have now, so you decide on each row that differs."
-            )
-        case .olderRelease?:
+        case .foreign?:
             return words.say(
                 """
-                This workbook is of an older release, so a conflict may include cells that you have not edited. \
-                Download the list again for further edits.
+                This workbook was downloaded with other rights than you have now, or from an older release, so you \
+                decide on each row that differs.
                 """)
         case .unversioned(let time)?:
             let then = words.time(time)

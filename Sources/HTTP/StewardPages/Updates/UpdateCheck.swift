@@ -20,10 +20,8 @@ struct UpdateCheck: Sendable {
     /// Where the file has come from, as far as that calls for a warning.
     enum Origin: Sendable {
         case otherDataset(String)
-        /// Its versions are of other rights.
-        case otherRights
-        /// Its versions are those of 0.7.0.
-        case olderRelease
+        /// Its versions are of other rights, or have no digest for each cell.
+        case foreign
         /// A workbook without versions, and when it was downloaded.
         case unversioned(Int64)
     }
@@ -84,7 +82,7 @@ struct UpdateCheck: Sendable {
         }
         if case .file(let refusal)? = outcome.failure { throw .file(refusal) }
         if case .client(let error)? = outcome.failure { throw .problem(caller.problem(error)) }
-        knowsEditedCells = origin == nil && rows.versionColumn?.fields != nil
+        knowsEditedCells = origin == nil && rows.versionColumn != nil
         let examples = plan.examples(.new, .changed, .removed, .conflict, .gone)
         if !examples.isEmpty { codes = await CodeTable(of: dataset, by: caller.client).keeping(codesOf: examples) }
         guard sent.removesOthers, outcome.progress.read > 0, outcome.progress.rejected == 0, let file,
@@ -111,6 +109,6 @@ struct UpdateCheck: Sendable {
     private static func origin(of input: OpenedFile, for dataset: DatasetDescription) -> Origin? {
         if let other = input.otherSource { return .otherDataset(other.name) }
         guard let column = input.records.versionColumn else { return input.exportTime.map(Origin.unversioned) }
-        return dataset.versionKey(of: column) == nil ? .otherRights : column.fields == nil ? .olderRelease : nil
+        return dataset.versionKey(of: column) == nil ? .foreign : nil
     }
 }

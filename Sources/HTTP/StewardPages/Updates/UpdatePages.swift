@@ -30,9 +30,7 @@ struct UpdatePages: Sendable {
         guard dataset.knowsItsRecords else {
             return words.say("Your rights allow you neither to look up nor to list these records.")
         }
-        let seesAll = dataset.owner == visit.agency.code || dataset.summary?.figures != nil
-        guard !seesAll, dataset.importTerms?.comparesValues != true else { return nil }
-        return words.say("You can change these records here once the data centre has finished its upgrade.")
+        return nil
     }
 
     func link(_ page: String) -> String { visit.link("\(home)/\(page)") }

@@ -51,7 +51,7 @@ struct UpdateResult: Sendable {
         }
         if plan.count(.removed) > 0 { swap(&outcome.removed, &outcome.progress.written) }
         refused = outcome.progress.rejected
-        outcome.progress.unchanged = plan.unchanged + plan.count(.outdated)
+        outcome.progress.unchanged = plan.unchanged
         outcome.progress.rejected += check.outcome.progress.rejected
         // Those that are news to her come first.
         outcome.rejects = Array((outcome.rejects + check.outcome.rejects).prefix(FileUpload.rejectsMax))

@@ -34,7 +34,6 @@ struct ApprovalForm: Form {
 
     private var conditions: ConditionEditor { ConditionEditor(records: records) }
     private var isRequest: Bool { agreement.state == .proposed }
-    private var narrowsActions: Bool { visit.agency.level.guardsDecisions }
     private var lastDay: LocalDay? { agreement.until.map { LocalDay(at: $0 - 1) } }
 
     /// A request's rights to write are given only by a tick of the owner's.
@@ -84,20 +83,10 @@ struct ApprovalForm: Form {
     }
 
     private func actions(_ controls: Controls) -> HTML {
-        let legend: String = say("What may they do?")
-        guard narrowsActions else {
-            let hint: String = say(
-                """
-                These cannot be unticked until the data centre upgrades the repository. If they are too many, \
-                refuse and ask for a new request.
-                """)
-            return controls.group(
-                "action", legend, hint: hint, "<p>\(words.actions(agreement.actions).capitalisedFirst)</p>")
-        }
         let hint: String =
             initial[all: "action"] == agreement.rights
             ? "" : say("They also ask to change your data. That is given only if you tick it.")
-        return controls.actions(legend, hint: hint, agreement.rights)
+        return controls.actions(say("What may they do?"), hint: hint, agreement.rights)
     }
 
     /// Sends only the terms that differ. A name that the agreement lacks is sent too, and the node refuses it.
@@ -108,7 +97,7 @@ struct ApprovalForm: Form {
             answers.set(.fields, names: fields)
         }
         conditions.read(&answers)
-        if narrowsActions, Set(answers.data[all: "action"]) != Set(agreement.rights) {
+        if Set(answers.data[all: "action"]) != Set(agreement.rights) {
             let actions: [String] = answers.actions()
             answers.set(.actions, names: actions)
         }

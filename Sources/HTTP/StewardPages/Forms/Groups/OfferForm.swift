@@ -36,7 +36,7 @@ struct OfferForm: Form {
         if groups.count == 1 { data["group"] = groups[0].text("code") }
         if attributes.count == 1 { data["attribute"] = attributes[0] }
         data[all: "field"] = dataset.fields.map(\.name)
-        data[all: "action"] = dataset.actions(for: visit).filter { !SeenAgreement.writing.contains($0) }
+        data[all: "action"] = dataset.actions.filter { !SeenAgreement.writing.contains($0) }
         return data
     }
 
@@ -56,7 +56,7 @@ struct OfferForm: Form {
             await conditions.questions(controls, existing: nil),
             controls.fields(
                 say("Which fields?"), hint: say("Untick those that you do not give."), key: dataset.key, dataset.fields),
-            controls.actions(say("What may they do?"), dataset.actions(for: visit)),
+            controls.actions(say("What may they do?"), dataset.actions),
             controls.paragraph("purpose", say("Purpose"), hint: say("Name the task and its legal basis.")),
             controls.line("reference", say("Number of your official letter (optional)")),
             controls.day("until", say("Last day (optional)")),
