@@ -58,10 +58,9 @@ struct ComparisonPlan: Sendable {
 
     /// Gives the earlier build each run of `kho`, next to it. Near aims then get no more rounds, since each build is to
     /// be the first one started for half of them.
-    /// Releases before 0.4.0 log no reads, so it gets logged reads only on request.
-    mutating func addEarlierBuild(withLoggedReads: Bool = false) {
+    mutating func addEarlierBuild() {
         lines = lines.flatMap { line in
-            line.target == "kho" && (withLoggedReads || line.workload != Self.logged)
+            line.target == "kho"
                 ? [line, Line(target: Self.earlier, workload: line.workload, shape: line.shape)] : [line]
         }
         near = []

@@ -6,7 +6,7 @@ package struct NodeReading: Sendable, Equatable {
     /// The processor time since the process began.
     package var processorSeconds: Double
     package var residentBytes: UInt64
-    /// The processor time by thread, as in `ProcessTime`. Nodes of earlier releases lack this and the next two.
+    /// The processor time by thread, as in `ProcessTime`.
     package var threadSeconds: [String: Double] = [:]
     /// `read-index` or `lease`.
     package var readMode: String?

@@ -34,7 +34,7 @@ extension KhoTarget {
         defer { owner.close() }
         _ = try await owner.batch(Register.communes.map { KhoWrite.put($0, in: "communes", ["name": $0]) })
         for code in ["things", "secrets"] {
-            try await apply("dataset", Self.dataset(code, namesPerson: nil, codeList: "communes"))
+            try await apply("dataset", Self.dataset(code, codeList: "communes"))
         }
 
         try cluster.makeConsumer(agency: "reader", system: Self.commune, name: Self.commune)

@@ -183,12 +183,12 @@ final class KhoTarget: Target {
 
     private static func agency(_ rights: Workload.Rights) -> String { rights == .none ? "owner" : "reader" }
 
-    /// - Parameter namesPerson: nil leaves the member out, which older builds do not know.
+    /// - Parameter namesPerson: whether one field is personal, and names the person.
     /// - Parameter codeList: of a register's commune.
-    static func dataset(_ code: String, namesPerson: Bool?, codeList: String? = nil) -> Document {
+    static func dataset(_ code: String, namesPerson: Bool = false, codeList: String? = nil) -> Document {
         let fields = (0..<DataShape.fields).map { place -> Document in
             let kind = place == DataShape.numberField ? "int64" : "string"
-            let sensitivity = namesPerson == true && place == DataShape.personField ? "personal" : "internal"
+            let sensitivity = namesPerson && place == DataShape.personField ? "personal" : "internal"
             var members: [Document.Member] = [
                 .init("name", .string("f\(place)")), .init("kind", .string(kind)), .init("sensitivity", .string(sensitivity)),
             ]
@@ -198,7 +198,7 @@ final class KhoTarget: Target {
         var members: [Document.Member] = [
             .init("code", .string(code)), .init("owner", "owner"), .init("class", "sharedOnRequest"), .init("fields", .array(fields)),
         ]
-        if let namesPerson { members.append(.init("person", namesPerson ? .string("f\(DataShape.personField)") : .null)) }
+        members.append(.init("person", namesPerson ? .string("f\(DataShape.personField)") : .null))
         return .object(members)
     }
 
@@ -207,7 +207,7 @@ final class KhoTarget: Target {
         let names = (0..<DataShape.fields).map { "f\($0)" }
         var changes = ["owner", "reader"].map { apply("agency", ["code": .string($0)]) }
         changes += Workload.Rights.allCases.map { apply("principal", ["code": .string($0.rawValue), "agency": .string(agency($0))]) }
-        changes += ["things", "secrets"].map { apply("dataset", dataset($0, namesPerson: nil)) }
+        changes += ["things", "secrets"].map { apply("dataset", dataset($0)) }
         for rights in Workload.Rights.allCases where rights != .none {
             let shown = rights == .row ? names : Array(names.prefix(DataShape.shownFields))
             var members: [Document.Member] = [

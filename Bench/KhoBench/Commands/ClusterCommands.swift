@@ -132,7 +132,7 @@ struct CleanCommand: AsyncParsableCommand {
         for data in all { try await clean(data) }
         Output.say("To remove the rest, and with it all rights of the certificates, an administrator runs:")
         for command in all[0].removal { Output.say("  " + command) }
-        Output.say("From level 3 on, a cluster keeps these agreements revoked even after they are deleted.")
+        Output.say("The cluster keeps these agreements revoked even after they are deleted.")
         Output.say("A later measurement then needs new codes: \(access.catalogue.prepareAnother)")
     }
 

@@ -64,7 +64,7 @@ struct CompareCommand: AsyncParsableCommand {
         }
         if let only { plan.keepAims(of: only) }
         plan.lines.removeAll { !targets.contains($0.target) }
-        if before != nil { plan.addEarlierBuild(withLoggedReads: !table) }
+        if before != nil { plan.addEarlierBuild() }
         var leftOut: [String] = []
         if table, let release = RedisRelease.installed() { leftOut = plan.removeTargets(refusedBy: release) }
         for warning in leftOut { Output.say("warning: \(warning)") }

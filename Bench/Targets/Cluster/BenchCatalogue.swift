@@ -74,7 +74,7 @@ package struct BenchCatalogue: Sendable, Equatable {
         return file(agencies + principals + [dataset(.records), marker] + agreements(.records))
     }
 
-    /// The second file for `kho apply`: what indexed and logged workloads need. A cluster below level 3 refuses it.
+    /// The second file for `kho apply`: what indexed and logged workloads need.
     package var additions: String {
         let commune =
             principalObject(.commune) + "\nattributes: {commune: \(Register.communes[Register.askingCommune])}"
@@ -199,8 +199,7 @@ package struct BenchCatalogue: Sendable, Equatable {
                     exit 1
                 fi
             done
-            kho apply -f "$here/\(Self.additionsFile)" ||
-                echo "warning: indexed and logged workloads cannot run until \(Self.additionsFile) is applied" >&2
+            kho apply -f "$here/\(Self.additionsFile)"
 
             \(certificates.joined(separator: "\n"))
             for name in \(all.map(name).joined(separator: " ")); do

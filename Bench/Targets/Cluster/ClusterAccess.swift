@@ -58,8 +58,7 @@ package struct ClusterAccess: Sendable {
         if dataset == .province, !Files.exists("\(folder)/\(BenchCatalogue.provinceFile)") {
             return "\(prepare) --province --out \(Self.quoted(folder))\n  then \(askAdministrator)"
         }
-        return dataset == .records || Files.exists("\(folder)/\(BenchCatalogue.additionsFile)")
-            ? askAdministrator : "the folder is of an earlier release: \(prepare) --out NEW-FOLDER"
+        return askAdministrator
     }
 
     /// A token for each commune of the province, signed with the folder's key.

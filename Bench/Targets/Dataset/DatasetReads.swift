@@ -45,12 +45,8 @@ package struct DatasetReads: Sendable {
 
     /// The start of each request. Throws if the caller lacks a right, or if reads would be logged without a purpose.
     ///
-    /// - Parameters:
-    ///   - filtered: the fields that the filters name.
-    ///   - nodeVersion: the release of the node that has described the dataset.
-    package func preamble(
-        for described: DatasetDescription, filtered: FieldMask, nodeVersion: String
-    ) throws -> RequestPreamble {
+    /// - Parameter filtered: the fields that the filters name.
+    package func preamble(for described: DatasetDescription, filtered: FieldMask) throws -> RequestPreamble {
         guard described.actions.contains(request == .get ? .get : .scan) else {
             throw BenchError(
                 "the certificate's principal may not \(request == .get ? "get" : "scan") records of \(dataset)",
@@ -65,15 +61,13 @@ package struct DatasetReads: Sendable {
             return field.id
         }
         let mask: FieldMask? = asked.map { FieldMask($0) }
-        if purpose == nil { try checkUnlogged(described, asked: mask ?? .all, filtered: filtered, nodeVersion) }
+        if purpose == nil { try checkUnlogged(described, asked: mask ?? .all, filtered: filtered) }
         return RequestPreamble(
             handle: 0, dataset: described.id, fields: mask, context: RequestContext(purpose: purpose ?? ""))
     }
 
     /// Decides by the description alone: a trial read would already be in a person's answer.
-    private func checkUnlogged(
-        _ described: DatasetDescription, asked: FieldMask, filtered: FieldMask, _ nodeVersion: String
-    ) throws {
+    private func checkUnlogged(_ described: DatasetDescription, asked: FieldMask, filtered: FieldMask) throws {
         func refusal(_ cause: String, alternative: String = "") -> BenchError {
             BenchError(
                 "reads of \(dataset) \(cause). Logged reads count against daily limits, and stay in the answers "
@@ -85,10 +79,6 @@ package struct DatasetReads: Sendable {
                 .joined(separator: ", ")
         }
         guard !described.hasPersonalKey else { throw refusal("would be logged: its keys are personal") }
-        let release: [Int] = nodeVersion.split(separator: ".").map { Int($0) ?? 0 }
-        guard !release.lexicographicallyPrecedes([0, 5]) else {
-            throw refusal("may be logged: a node of release \(nodeVersion) does not say whether keys are personal")
-        }
         guard personal(among: filtered).isEmpty else {
             throw refusal("would be logged: the filters name personal data (\(personal(among: filtered)))")
         }

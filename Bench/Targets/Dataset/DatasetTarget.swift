@@ -25,7 +25,7 @@ package final class DatasetTarget: RunningCluster {
     /// Checks the endpoints, the file and the rights. It reads no record.
     package init(_ reads: DatasetReads, file: ListFile, as consumer: Consumer, metrics: [String] = []) async throws {
         let nodes: QueryNodes = try await QueryNodes(consumer, metrics: metrics)
-        let (dataset, principal, version) = try await Self.describe(reads.dataset, as: consumer)
+        let (dataset, principal) = try await Self.describe(reads.dataset, as: consumer)
         let entries: [[UInt8]]
         if reads.request == .get {
             let list = try KeyList(file, of: dataset)
@@ -35,14 +35,13 @@ package final class DatasetTarget: RunningCluster {
             (entries, filtered, headerLine) = (list.filters, list.fields, list.headerLine)
         }
         listed = ListedReads(
-            preamble: try reads.preamble(for: dataset, filtered: filtered, nodeVersion: version), entries: entries)
+            preamble: try reads.preamble(for: dataset, filtered: filtered), entries: entries)
         (self.nodes, self.reads, self.consumer, self.principal) = (nodes, reads, consumer, principal)
     }
 
-    /// Asks the first endpoint alone, so that the version is that of the node that answers.
     private static func describe(
         _ code: String, as consumer: Consumer
-    ) async throws -> (DatasetDescription, principal: String, nodeVersion: String) {
+    ) async throws -> (DatasetDescription, principal: String) {
         let client: KhoClient = try await consumer.connect(to: consumer.endpoints[0])
         defer { client.close() }
         let principal: String = try await client.identity().principal
@@ -52,7 +51,7 @@ package final class DatasetTarget: RunningCluster {
                 "\(principal) sees no dataset \(code)\(hint)",
                 remedy: "give --cert the certificate of a consumer that may read it, or ask its owner for an agreement")
         }
-        return (dataset, principal, try await client.welcome().nodeVersion)
+        return (dataset, principal)
     }
 
     /// The number of keys or filters.
@@ -70,8 +69,8 @@ package final class DatasetTarget: RunningCluster {
         _ job: LoadJob, _ workload: Workload, began: @escaping @Sendable (MonotonicTime) -> Void
     ) async throws -> LoadOutcome {
         // The catalogue may have changed since the run before.
-        let (dataset, _, version) = try await Self.describe(reads.dataset, as: consumer)
-        listed.preamble = try reads.preamble(for: dataset, filtered: filtered, nodeVersion: version)
+        let (dataset, _) = try await Self.describe(reads.dataset, as: consumer)
+        listed.preamble = try reads.preamble(for: dataset, filtered: filtered)
         logged = LoggedAnswers(ending: reads.purpose == nil ? job.control.interruption : nil)
         let outcome: LoadOutcome = try await nodes.address(job, as: consumer)
             .read(dataset.id, listed: listed, logged: logged, began: began)

@@ -24,31 +24,24 @@ package struct ListFile: Sendable {
         let descriptor: Int32 = path == "-" ? dup(STDIN_FILENO) : open(path, O_RDONLY | O_CLOEXEC)
         guard descriptor >= 0 else { throw FileError(operation: "open", path: name, code: errno) }
         defer { close(descriptor) }
-        try self.init(try Self.bytes(of: TextBlocks(stream: descriptor, name: name), name: name), name: name)
+        text = try Self.text(of: TextBlocks(stream: descriptor, name: name), name: name)
     }
 
-    /// Takes UTF-8 or UTF-16, with or without a byte order mark.
+    /// Takes UTF-8, or UTF-16 with a byte order mark.
     package init(_ bytes: [UInt8], name: String) throws {
-        let form = TextForm(bytes, given: nil)
-        let decoded: [UInt8] = try Self.bytes(of: TextBlocks(InputFile(bytes, name: name), form), name: name)
-        guard !decoded.contains(0) else {
-            throw BenchError(
-                "\(name) is not text in UTF-8 or UTF-16; it may be a workbook or an archive",
-                remedy: "save it as CSV UTF-8")
-        }
-        text = InputFile(decoded, name: name)
+        text = try Self.text(of: TextBlocks(InputFile(bytes, name: name)), name: name)
     }
 
-    private static func bytes(of blocks: consuming TextBlocks, name: String) throws -> [UInt8] {
+    private static func text(of blocks: consuming TextBlocks, name: String) throws -> InputFile {
         var bytes: [UInt8] = []
         do throws(FileRefusal) { while bytes.count <= bytesMax, try blocks.append(to: &bytes) {} } catch {
-            throw BenchError(error.message)
+            throw BenchError("\(name): \(error.message)", remedy: "save it as CSV UTF-8")
         }
         guard bytes.count <= bytesMax else {
             throw BenchError(
                 "\(name) has more than \(ByteSize.text(bytesMax))", remedy: "take a sample: shuf -n 1000000")
         }
-        return bytes
+        return InputFile(bytes, name: name)
     }
 
     var name: String { text.name }

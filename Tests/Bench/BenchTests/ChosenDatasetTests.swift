@@ -21,12 +21,11 @@ import Wire
         return dataset
     }
 
-    /// The text in UTF-8 and UTF-16, with and without a byte order mark.
+    /// The text in UTF-8 with and without a byte order mark, and in UTF-16 with one.
     private static func files(_ text: String) throws -> [ListFile] {
-        let forms: [[UInt8]] = [text, "\u{FEFF}" + text].flatMap { text -> [[UInt8]] in
-            let units: [[UInt8]] = text.utf16.map { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
-            return [Array(text.utf8), units.flatMap { $0 }, units.flatMap { $0.reversed() }]
-        }
+        let marked = "\u{FEFF}" + text
+        let units: [[UInt8]] = marked.utf16.map { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
+        let forms = [Array(text.utf8), Array(marked.utf8), units.flatMap { $0 }, units.flatMap { $0.reversed() }]
         return try forms.map { try ListFile($0, name: "list") }
     }
 
@@ -78,18 +77,17 @@ import Wire
     }
 
     @Test(arguments: [nil, "Load test"]) func readsThatMayBeLoggedNeedAPurpose(purpose: String?) {
-        func refusal(_ fields: [String]?, filter: UInt16 = 1, key: Bool = false, node: String = "0.10.0") -> String {
+        func refusal(_ fields: [String]?, filter: UInt16 = 1, key: Bool = false) -> String {
             var (reads, dataset) = (DatasetReads(dataset: "people", request: .scan(limit: 1)), Self.people)
             (reads.fields, reads.purpose, dataset.hasPersonalKey) = (fields, purpose, key)
             return Self.refusal {
-                try reads.preamble(for: dataset, filtered: FieldMask([FieldID(filter)]), nodeVersion: node)
+                try reads.preamble(for: dataset, filtered: FieldMask([FieldID(filter)]))
             }
         }
         #expect(refusal(["commune"]) == "")
         for (text, cause) in [
             (refusal(nil), "personal data (owner, capital)"), (refusal(["capital"]), "personal data (capital)"),
             (refusal(["commune"], filter: 2), "filters name"), (refusal(["commune"], key: true), "keys are personal"),
-            (refusal(["commune"], node: "0.4.0"), "release 0.4.0"),
         ] {
             #expect(purpose == nil ? text.contains(cause) : text.isEmpty, "\(cause): \(text)")
         }

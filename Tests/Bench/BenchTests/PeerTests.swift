@@ -69,7 +69,7 @@ import Testing
     @Test func anEarlierBuildGetsEveryRunOfTheTable() {
         var plan = ComparisonPlan.table
         plan.addEarlierBuild()
-        for (place, line) in plan.lines.enumerated() where line.target == "kho" && line.workload != "logged-lookup" {
+        for (place, line) in plan.lines.enumerated() where line.target == "kho" {
             #expect(plan.lines[place + 1] == .init(target: "kho-before", workload: line.workload, shape: line.shape))
         }
         #expect(plan.roundsInAll(of: 4) == 4)

@@ -43,13 +43,7 @@ import Testing
         #expect(plan.lines.count == 8 && plan.lines.count { $0.workload == "lgsp-lookup" } == 3)
         #expect(plan.engines.isEmpty && plan.roundsInAll(of: 5) == 5)
         plan.addEarlierBuild()
-        #expect(plan.lines.filter { $0.target == "kho-before" }.map(\.workload) == Array(repeating: "lgsp-lookup", count: 3))
-    }
-
-    @Test func anEarlierBuildGetsLoggedReadsOnRequest() throws {
-        var plan = ComparisonPlan(targets: ["kho"], workloads: ["logged-lookup"], shapes: [try LoadShape("16x16")])
-        plan.addEarlierBuild(withLoggedReads: true)
-        #expect(plan.lines.map(\.target) == ["kho", "kho-before"])
+        #expect(plan.lines.count { $0.target == "kho-before" } == plan.lines.count { $0.target == "kho" })
     }
 
     /// No run always follows the same one, each round has every run once, and what makes the data grow comes last.
