@@ -81,6 +81,13 @@ extension [ObjectChange] {
 }
 
 extension WholeCatalogue {
+    /// The objects of a catalogue that is at hand.
+    package init(_ catalogue: Catalogue) {
+        objects = ObjectKind.allCases.flatMap { kind in
+            catalogue.documents(of: kind).map { ObjectChange(kind: kind, document: $0) }
+        }
+    }
+
     /// Reads one version of the catalogue.
     ///
     /// - Parameter withMeta: whether `objects` have the member `meta`. A file gets of it what is withdrawn.
