@@ -6,7 +6,7 @@ import Synchronization
 /// The open connections of a network in both directions, by which it finds out whether another process lives now.
 ///
 /// Only the answer to a numbered ping shows that. Any other frame may have waited in a buffer since before the process
-/// ended. Releases before 0.8.0 would never answer, so their connections are left out.
+/// ended.
 ///
 ///     1 for a question, 2 for its answer u8 | number u64
 final class OpenConnections: Sendable {

@@ -32,8 +32,7 @@ final class PeerHandler: ChannelInboundHandler {
     /// So long before the other side's certificate ends another connection is made, since the other side may have a new one by now.
     private static let renewalSeconds: Int64 = 5
 
-    /// The refusal that a fence follows, as a message. Older releases take the second byte for words that they cannot
-    /// print, and read no further.
+    /// The refusal that a fence follows, as a message.
     static let refusalWithFence: [UInt8] = [PeerRefusal.wrongCluster.rawValue, 1]
 
     private let shared: PeerShared
@@ -221,7 +220,7 @@ final class PeerHandler: ChannelInboundHandler {
             return refuse(shared.delegate.refusal(of: hello.sender), reason, words: reason)
         }
         phase = .open(hello, peer)
-        if hello.standing.knownLevel.answersPings { shared.connections.add(self, to: hello.sender, on: loop) }
+        shared.connections.add(self, to: hello.sender, on: loop)
         timer?.cancel()
         scheduleTick()
         switch side {

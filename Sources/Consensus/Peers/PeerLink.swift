@@ -170,8 +170,7 @@ final class PeerLink: Sendable {
     }
 
     /// Milliseconds to the next attempt: doubled from attempt to attempt up to a bound, and the later half of it left to chance, so
-    /// that nodes which lost each other at the same moment do not dial in step. A loop's own lane, which can be done without, begins with that bound, and goes on doubling as long as it is refused, as
-    /// a node of an older version does.
+    /// that nodes which lost each other at the same moment do not dial in step. A loop's own lane, which can be done without, begins with that bound, and goes on doubling as long as it is refused.
     private func delay(_ failures: Int, isRefused: Bool) -> Int {
         let longest = shared.limits.redialMillisecondsMax
         let first = lane.isTwoWay ? longest : shared.limits.redialMilliseconds

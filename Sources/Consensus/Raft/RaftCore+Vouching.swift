@@ -12,7 +12,6 @@ extension RaftCore {
     }
 
     /// The leader's side. Like a round, not before the first commit of the term.
-    /// A follower of 0.1.0 vouches for its own reads too: then `voucher` is `reader`.
     mutating func readVouched(by voucher: NodeID, _ read: ReadID, for reader: NodeID) {
         guard membership.contains(reader) else { return }
         guard role == .leader, hasCommittedInTerm, membership.isQuorum({ $0 == id || $0 == voucher }) else { return readRequested(by: reader, read) }

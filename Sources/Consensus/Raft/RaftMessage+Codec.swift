@@ -11,8 +11,6 @@ import Core
 //  17 timeoutNow      released u64                            18 leaseRequest    nonce u64
 //  19 leaseGranted    nonce u64, nanoseconds u64, index u64   20 readVouched     read u64, node u32
 //
-// 0.1.0 sends 3, 8, 9 and 13 for 16, 15, 14 and 17 where the fields from stamp or released on are all 0, and leaves these out.
-//
 // An entry: group u16 | index u64 | term u64 | kind u8 | time i64 | payload with a length of 4 bytes.
 
 extension RaftMessage {
@@ -124,7 +122,6 @@ extension RaftMessage {
         switch kind {
         case 1: return .preVote(last: try reader.readPosition())
         case 2: return .preVoteReply(granted: try reader.readBool())
-        case 3: return .vote(last: try reader.readPosition(), transfer: try reader.readBool())
         case 4: return .voteReply(granted: try reader.readBool())
         case 5:
             let previous = try reader.readPosition()
@@ -136,8 +133,6 @@ extension RaftMessage {
             return .append(previous: previous, entries: entries, commit: commit)
         case 6: return .appendAccepted(match: LogIndex(try reader.readUInt64()))
         case 7: return .appendRejected(previous: LogIndex(try reader.readUInt64()), hint: try reader.readPosition())
-        case 8: return .heartbeat(commit: LogIndex(try reader.readUInt64()), context: try reader.readUInt64())
-        case 9: return .heartbeatReply(context: try reader.readUInt64())
         case 10: return .readRequest(ReadID(try reader.readUInt64()))
         case 11: return .readReply(ReadID(try reader.readUInt64()), LogIndex(try reader.readUInt64()))
         case 12:
@@ -146,7 +141,6 @@ extension RaftMessage {
                 throw .invalid(at: reader.position - 1, "unknown refusal")
             }
             return .readRefused(read, refusal)
-        case 13: return .timeoutNow()
         case 14: return .heartbeatReply(context: try reader.readUInt64(), stamp: try reader.readUInt64(), isDraining: try reader.readBool())
         case 15:
             let commit = LogIndex(try reader.readUInt64())

@@ -109,7 +109,7 @@ package final class Replica: Sendable {
 
     /// The same for several commands, which travel as one and are answered at once. Each is an entry of its own, in their order.
     ///
-    /// - Parameter payloads: one, or from `Level.groupsProposals` on up to `Limits.groupedCommands` with `Limits.groupedCommandBytes` in all.
+    /// - Parameter payloads: one, or up to `Limits.groupedCommands` with `Limits.groupedCommandBytes` in all.
     package func propose(together payloads: [[UInt8]], _ completion: @escaping ProposalCompletion) {
         invariant((1...Limits.groupedCommands).contains(payloads.count), "a group of \(payloads.count) commands")
         let event = ReplicaEvent.propose(payloads, completion)

@@ -6,11 +6,11 @@ import Raft
 enum ReplicaMessage: Equatable, Sendable {
     case raft(RaftMessage)
     /// Commands for the leader, one at the least. `id`: the sender's number for them. Several have a kind of their own,
-    /// which only members of `Level.groupsProposals` know; so has their answer.
+    /// and so has their answer.
     case forward(id: UInt64, payloads: [[UInt8]])
     /// Where each of them stands in the leader's log, and so where the sender will see it applied.
     case placed(id: UInt64, [Placement])
-    /// The sender's space, for a voter. This kind and the next two go only to builds that know `Level.reportsSpace`.
+    /// The sender's space, for a voter.
     case spaceReport(SpaceReport)
     /// The leader asks for a report as soon as the receiver has applied this index.
     case spaceQuestion(LogIndex)
@@ -30,13 +30,13 @@ enum ReplicaMessage: Equatable, Sendable {
     case stateDigest(scheme: UInt8, StateDigest)
     /// The leader has applied this step of a long job, and asks to be told when the receiver has.
     case stepQuestion(LogPosition)
-    /// The sender has applied the step at this index. Release 0.6.0 may add a byte, which is ignored.
+    /// The sender has applied the step at this index.
     case stepReport(LogIndex)
-    /// Asks a voter that knows `Level.comparesClocks` for its wall clock. `askedAt`: the sender's monotonic clock.
+    /// Asks a voter for its wall clock. `askedAt`: the sender's monotonic clock.
     case clockQuestion(askedAt: Int64)
     /// `wall`: milliseconds since 1970.
     case clockAnswer(askedAt: Int64, wall: Int64)
-    /// Only for builds that know `Level.reportsVitals`.
+    /// How slow the sender is.
     case vitals(VitalsReport)
 
     /// Whether it is one of many large ones, which must not delay a heartbeat.

@@ -14,15 +14,11 @@ package protocol ReplicaTransport: Sendable {
     func membershipChanged(_ membership: Membership, at index: LogIndex)
     /// Whether who speaks as this node is another directory of it than the membership names: what it grants or acknowledges does not count.
     func standsIn(_ node: NodeID) -> Bool
-    /// The newest level that the node's build knows, by its last handshake; nil if it was never met.
-    func levelKnown(by node: NodeID) -> Level?
 }
 
 extension ReplicaTransport {
     /// Where no thread has connections of its own.
     package func send(_ bytes: [UInt8], to node: NodeID, reads lane: Int) -> Bool { false }
-    /// Where all nodes are of this build.
-    package func levelKnown(by node: NodeID) -> Level? { .newest }
 }
 
 /// Why a command was not taken. It had no effect.
@@ -192,6 +188,8 @@ package struct ReplicaStatus: Sendable {
     package var followers: [FollowerStatus]
     /// Milliseconds that each storage node without a vote is behind; empty unless this node leads.
     package var standbyLags: [NodeID: UInt64] = [:]
+    /// The bytes by which the state of each member can grow, by the reports that a voter has heard lately.
+    package var growthBytes: [NodeID: Int] = [:]
     /// The position before the first entry that the log still has.
     package var logBase: LogPosition
     package var applied: AppliedState

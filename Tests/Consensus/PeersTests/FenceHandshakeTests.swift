@@ -41,8 +41,7 @@ import Testing
         }
     }
 
-    /// Release 0.5.0 reads the first frame alone.
-    @Test func theFirstFrameIsTheRefusalThatOlderReleasesKnow() async throws {
+    @Test func theFenceFollowsItsRefusal() async throws {
         let called = try await Node(1)
         called.recorder.heard.withLock { $0.fence = [7] }
         try await with(called) { _ in

@@ -62,7 +62,7 @@ import Testing
         let bytes = hello.encoded()
         #expect(try PeerHello(decoding: bytes) == hello)
         #expect(try PeerHello(decoding: bytes + [9, 9]) == hello)
-        // The form of 0.1.0 is whole, and so is one without addresses.
+        // A hello without a level is whole, and so is one without addresses.
         let withoutPlaces = bytes.count - 41, withoutLevel = withoutPlaces - 2
         let first = try PeerHello(decoding: Array(bytes[..<withoutLevel]))
         #expect(first.standing.knownLevel == .first && first.sender == hello.sender)

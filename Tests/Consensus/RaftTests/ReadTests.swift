@@ -76,16 +76,6 @@ import Testing
         #expect(five.sent.count == 4, "two of five are no majority")
     }
 
-    /// A follower of 0.1.0 vouches for its own reads, also where it is no majority with the leader.
-    @Test(arguments: [3, 5]) func aFollowerMayVouchForItself(voters: Int) {
-        var one = OneCore(voters: voters)
-        one.lead()
-        for voter in 2...3 { one.hear(UInt32(voter), 1, .appendAccepted(match: LogIndex(1))) }
-        one.hear(2, 1, .readVouched(ReadID(7), for: n(2)))
-        if voters == 5 { for voter in 2...3 { one.hear(UInt32(voter), 1, .heartbeatReply(context: 1)) } }
-        #expect(one.sent.filter { $0.body == .readReply(ReadID(7), LogIndex(1)) }.map(\.to) == [n(2)])
-    }
-
     @Test func readsAreBounded() {
         var one = OneCore.leader { $0.waitingReadsMax = 2 }
         for id in 1...3 { one.step(.read(ReadID(UInt64(id)))) }

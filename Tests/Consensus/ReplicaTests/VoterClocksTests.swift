@@ -15,7 +15,7 @@ import Testing
         var logTime = LogTime(milliseconds: epoch)
 
         /// - Parameter errors: one for each voter; nil for a voter that does not answer.
-        mutating func compare(_ errors: Int64?..., older: [NodeID] = []) -> VoterClocks.Finding {
+        mutating func compare(_ errors: Int64?...) -> VoterClocks.Finding {
             let voters: [NodeID] = errors.indices.map { NodeID(UInt32($0 + 1)) }
             let members: [Membership.Member] = voters.map {
                 Membership.Member(id: $0, name: "\($0)", peerAddress: "", adminAddress: "", incarnation: Incarnation(1))
@@ -26,7 +26,7 @@ import Testing
             }
             var finding = clocks.compare(
                 wall: time + (errors[0] ?? 0), now: now, logTime: logTime,
-                in: Membership(members: members, voters: voters), older: older)
+                in: Membership(members: members, voters: voters))
             finding.time -= time
             return finding
         }
@@ -86,11 +86,9 @@ import Testing
         #expect(rig.compare(Self.day, 0, nil).time == 0)
     }
 
-    @Test func aloneOrAmongOlderReleasesTheOwnClockCounts() {
+    @Test func aloneTheOwnClockCounts() {
         var rig = Rig()
         #expect(rig.compare(Self.day).time == Self.day)
-        #expect(rig.compare(Self.day, nil, nil, older: [NodeID(2), NodeID(3)]) == .init(time: Self.day))
-        #expect(rig.compare(Self.day, 0, nil, older: [NodeID(3)]).time == 0)
     }
 
     @Test func theMessagesAreReadAsWrittenUnlessTheTimeCouldOverflow() throws {

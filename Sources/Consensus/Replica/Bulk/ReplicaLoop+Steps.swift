@@ -110,11 +110,8 @@ extension ReplicaLoop {
 }
 
 extension Replica {
-    /// How many steps the next round should have. A member of an older release names no window, and gets one.
-    package var roundSteps: Int {
-        let hasOlder = membership.members.contains { context.transport.levelKnown(by: $0.id)?.reportsVitals == false }
-        return hasOlder ? 1 : StepPace.steps(inWindow: context.bulk.status.windowBytes)
-    }
+    /// How many steps the next round should have.
+    package var roundSteps: Int { StepPace.steps(inWindow: context.bulk.status.windowBytes) }
 
     /// Replicates a round of steps or of hints, and answers once they are applied here. It waits while a member is
     /// `StepPace.aheadMax` rounds behind. Only the leader can, and one round at a time; others are refused. So are

@@ -11,8 +11,6 @@ struct ClockPoll {
     private var downtime: Downtime = Downtime()
     /// Whether a majority has agreed since the start.
     private var hasHeardAgreement: Bool = false
-    /// Voters whose release cannot read the question.
-    private var older: [NodeID] = []
     private var askedAt: Int64?
     private var reportedAt: Int64?
     /// The result of the last `compare`.
@@ -36,14 +34,9 @@ struct ClockPoll {
 
     mutating func ask(in membership: Membership) {
         let now: Int64 = context.nowMilliseconds
-        (askedAt, older) = (now, [])
+        askedAt = now
         for member in membership.members where member.id != context.options.node && membership.isVoter(member.id) {
-            guard let level = context.transport.levelKnown(by: member.id) else { continue }
-            if level.comparesClocks {
-                context.send(.clockQuestion(askedAt: now), to: member.id)
-            } else {
-                older.append(member.id)
-            }
+            context.send(.clockQuestion(askedAt: now), to: member.id)
         }
     }
 
@@ -67,7 +60,7 @@ struct ClockPoll {
     mutating func compare(logTime: LogTime, in membership: Membership) -> RaftAlarm? {
         let now: Int64 = context.nowMilliseconds
         let wall: Int64 = context.host.wallMilliseconds()
-        finding = clocks.compare(wall: wall, now: now, logTime: logTime, in: membership, older: older)
+        finding = clocks.compare(wall: wall, now: now, logTime: logTime, in: membership)
         if finding.ownError != nil {
             hasHeardAgreement = true
             context.standing.clusterOffset = finding.time - now

@@ -55,10 +55,7 @@ struct VoterClocks {
     /// - Parameters:
     ///   - wall: the member's own clock. It counts only if the member votes.
     ///   - logTime: the time of the log's last entry.
-    ///   - older: voters whose release does not tell its clock.
-    mutating func compare(
-        wall: Int64, now: Int64, logTime: LogTime, in membership: Membership, older: [NodeID]
-    ) -> Finding {
+    mutating func compare(wall: Int64, now: Int64, logTime: LogTime, in membership: Membership) -> Finding {
         readings.removeAll { now - $0.heardAt > Limits.clockReadingMilliseconds }
         let all: [Clock] = readings.map { ($0.node, now + $0.offset) } + [(node, wall)]
         let clocks: [Clock] = all.filter { membership.isVoter($0.node) }.sorted { $0.time < $1.time }
@@ -79,11 +76,9 @@ struct VoterClocks {
             finding.verdict = ClockVerdict(
                 confirmed: confirmed.map { $0.node }.sorted(),
                 contradicted: clocks.filter { isContradicted($0.time) }.map { $0.node }.sorted())
-        } else if let earliest = clocks.first?.time, let latest = clocks.last?.time,
-            membership.isQuorum({ voter in older.contains(voter) || clocks.contains { $0.node == voter } })
-        {
-            if isMajority({ _ in true }) { finding.spread = latest - earliest }
-            if finding.spread != nil, waitsForMoreClocks(now) { return finding }
+        } else if let earliest = clocks.first?.time, let latest = clocks.last?.time, isMajority({ _ in true }) {
+            finding.spread = latest - earliest
+            if waitsForMoreClocks(now) { return finding }
             // Any majority has a right clock unless most are wrong, so the true time is within these bounds.
             finding.time = min(max(finding.time, earliest), latest)
         }

@@ -296,7 +296,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         let readers = reads.values.reduce(0) { $0 + $1.completions.count }
         return ReplicaStatus(
             raft: core.status, membership: core.membership, followers: core.followers,
-            standbyLags: Dictionary(uniqueKeysWithValues: lags), logBase: core.base,
+            standbyLags: Dictionary(uniqueKeysWithValues: lags), growthBytes: space.growthBytes, logBase: core.base,
             applied: machine.applied, checkpointed: machine.checkpointed, logBytes: disk.bytes,
             dataBytes: machine.usedBytes, syncMicroseconds99: disk.syncMicroseconds99(at: host.now()),
             syncs: disk.times,

@@ -47,6 +47,9 @@ final class SpaceGate {
         ledger = SpaceLedger(of: context.options.node)
     }
 
+    /// See `SpaceLedger.growthBytes`.
+    var growthBytes: [NodeID: Int] { ledger.growthBytes }
+
     func tick(_ now: MonotonicTime) {
         if now >= nextReport { sendReport() }
         guard let (member, bytes) = lacking.take() else { return }
@@ -100,7 +103,7 @@ final class SpaceGate {
     }
 
     private func send(_ message: ReplicaMessage, to member: NodeID) {
-        guard member != node, context.transport.levelKnown(by: member)?.reportsSpace == true else { return }
+        guard member != node else { return }
         context.send(message, to: member)
     }
 

@@ -38,6 +38,15 @@ struct SpaceLedger {
         forgetCommands()
     }
 
+    /// The bytes by which the state of each member that answers can grow, in its map and its share of the disk.
+    var growthBytes: [NodeID: Int] {
+        accounts.reduce(into: [:]) { all, account in
+            let state: StateSpace = account.report.state
+            let disk: Int = state.diskFreeBytes / account.sharers
+            all[account.node] = min(state.mapBytes - state.fileBytes, disk) + state.freeBytes
+        }
+    }
+
     func judge(_ cost: SpaceCost, _ need: Command.Need) -> Verdict {
         var verdict: Verdict = .fits
         for account in accounts where need != .withdrawal {

@@ -159,10 +159,7 @@ struct VitalsMonitor {
 
     private mutating func report(to membership: Membership, isAvailable: Bool, windowBytes: Int, at now: Int64) {
         reportAt = now + PeerVitals.reportMilliseconds
-        let receivers = membership.members.map(\.id).filter {
-            $0 != context.options.node && context.transport.levelKnown(by: $0)?.reportsVitals == true
-        }
-        // A member that was rolled back to an older release is not silent for being slow.
+        let receivers = membership.members.map(\.id).filter { $0 != context.options.node }
         judge.forget { !receivers.contains($0) }
         var report = judge.report(own, in: membership, at: now)
         report.isAvailable = isAvailable
