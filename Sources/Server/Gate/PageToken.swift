@@ -19,31 +19,15 @@ struct PageToken: Equatable {
     let use: Use
     let principal: PrincipalID
     let dataset: DatasetID
-    /// What must be as it was when the token was made.
-    enum Rights: Equatable {
-        /// The whole catalogue, as release 0.1.0 has it.
-        case policy(LogIndex)
-        /// What the principal may do with the dataset (`AccessPlan.rights`).
-        case plan(UInt64)
-    }
-
-    let rights: Rights
+    /// What the principal could do with the dataset when the token was made (`AccessPlan.rights`).
+    let rights: UInt64
     let position: Position
 
     /// Bytes of every token: its length would tell that of a key which its bearer may not see.
-    static let bytes = AESGCM.nonceBytes + firstPlainBytes + AESGCM.tagBytes
+    static let bytes: Int = 49 + Limits.recordKeyBytes
 
-    // Two forms, of the same length. Selection and fields are bound as associated bytes in both.
-    //
-    // With a plan's rights: a `SaltedSeal` of: use u8, rights
-    // u64, place u16 (the key's bytes, and in the highest bit whether it goes on behind the key), key, zeros. Principal and
-    // dataset are bound as associated bytes.
-    //
-    // As release 0.1.0 has it, with a policy's index: what AES-GCM makes, under the cluster's own key, of: format u8 (1), use u8,
-    // principal u32, dataset u32, policy index u64, after u8, key bytes16, zeros. A key may seal 2^32 messages with random nonces
-    // (NIST SP 800-38D, 8.3), and this one is never changed.
-
-    private static let firstPlainBytes = 21 + Limits.recordKeyBytes
+    // A `SaltedSeal` of: use u8, rights u64, place u16 (the key's bytes, and in the highest bit whether it goes on behind
+    // the key), key, zeros. Principal, dataset, selection and fields are bound as associated bytes.
     private static let salted = SaltedSeal(label: "kho page token", bytes: bytes)
     private static let behind: UInt16 = 1 << 15
 
@@ -51,40 +35,17 @@ struct PageToken: Equatable {
     ///   - key: the cluster's.
     ///   - arrangement: the order of a scan or the group of a count, as the request has it.
     func sealed(key: [UInt8], selection: Selection, fields: FieldMask?, arrangement: String = "") -> [UInt8] {
-        let bound = Self.bound(selection, fields, arrangement)
-        switch rights {
-        case let .policy(index): return sealedAsFirst(index, key: key, bound)
-        case let .plan(rights):
-            let (isBehind, place) = switch position {
-            case let .at(key): (false, key)
-            case let .after(key): (true, key)
-            }
-            var out = ByteWriter(capacity: Self.salted.plainBytes)
-            out.write(use.rawValue)
-            out.write(rights)
-            out.write(UInt16(place.count) | (isBehind ? Self.behind : 0))
-            out.write(raw: place)
-            return Self.salted.seal(out.bytes, key: key, associated: Self.bound(principal, dataset) + bound)
+        let (isBehind, place) = switch position {
+        case let .at(key): (false, key)
+        case let .after(key): (true, key)
         }
-    }
-
-    private func sealedAsFirst(_ index: LogIndex, key: [UInt8], _ bound: [UInt8]) -> [UInt8] {
-        var out = ByteWriter(capacity: Self.firstPlainBytes)
-        out.write(UInt8(1))
+        var out = ByteWriter(capacity: Self.salted.plainBytes)
         out.write(use.rawValue)
-        out.write(principal.rawValue)
-        out.write(dataset.rawValue)
-        out.write(index.rawValue)
-        switch position {
-        case let .at(key):
-            out.write(false)
-            out.write16(key)
-        case let .after(key):
-            out.write(true)
-            out.write16(key)
-        }
-        out.write(raw: [UInt8](repeating: 0, count: max(0, Self.firstPlainBytes - out.count)))
-        return AESGCM.seal(out.bytes, key: key, nonce: SystemRandom.bytes(AESGCM.nonceBytes), associated: bound)
+        out.write(rights)
+        out.write(UInt16(place.count) | (isBehind ? Self.behind : 0))
+        out.write(raw: place)
+        let bound = Self.bound(principal, dataset) + Self.bound(selection, fields, arrangement)
+        return Self.salted.seal(out.bytes, key: key, associated: bound)
     }
 
     /// Nil for anything but an unaltered token that was made under this key for this principal, dataset and selection.
@@ -93,21 +54,17 @@ struct PageToken: Equatable {
         arrangement: String = ""
     ) {
         guard key.count == AESGCM.keyBytes, sealed.count == Self.bytes else { return nil }
-        let bound = Self.bound(selection, fields, arrangement)
-        let token: PageToken?
-        if let plain = Self.salted.open(sealed, key: key, associated: Self.bound(principal, dataset) + bound) {
-            token = Self.token(plain, principal, dataset)
-        } else {
-            token = AESGCM.open(sealed, key: key, associated: bound).flatMap(Self.firstToken)
-        }
-        guard let token, token.principal == principal, token.dataset == dataset else { return nil }
+        let bound = Self.bound(principal, dataset) + Self.bound(selection, fields, arrangement)
+        guard let plain = Self.salted.open(sealed, key: key, associated: bound),
+            let token = Self.token(plain, principal, dataset)
+        else { return nil }
         self = token
     }
 
     private static func token(_ plain: [UInt8], _ principal: PrincipalID, _ dataset: DatasetID) -> PageToken? {
         try? plain.reading { reader throws(DecodingError) in
             guard let use = Use(rawValue: try reader.readUInt8()) else { throw .invalid(at: 0, "not a token") }
-            let rights = Rights.plan(try reader.readUInt64())
+            let rights = try reader.readUInt64()
             let place = try reader.readUInt16()
             let key = try reader.copiedBytes(Int(place & ~behind))
             return PageToken(
@@ -116,22 +73,7 @@ struct PageToken: Equatable {
         }
     }
 
-    private static func firstToken(_ plain: [UInt8]) -> PageToken? {
-        try? plain.reading { reader throws(DecodingError) in
-            guard try reader.readUInt8() == 1, let use = Use(rawValue: try reader.readUInt8()) else {
-                throw .invalid(at: 0, "not a token")
-            }
-            let principal = PrincipalID(try reader.readUInt32())
-            let dataset = DatasetID(try reader.readUInt32())
-            let rights = Rights.policy(LogIndex(try reader.readUInt64()))
-            let isAfter = try reader.readBool()
-            let key = try reader.copiedBytes16()
-            return PageToken(
-                use: use, principal: principal, dataset: dataset, rights: rights, position: isAfter ? .after(key) : .at(key))
-        }
-    }
-
-    init(use: Use, principal: PrincipalID, dataset: DatasetID, rights: Rights, position: Position) {
+    init(use: Use, principal: PrincipalID, dataset: DatasetID, rights: UInt64, position: Position) {
         self.use = use
         self.principal = principal
         self.dataset = dataset

@@ -22,8 +22,8 @@ package struct Paging {
             token, key: view.catalogue.tokenKey, principal: plan.principal, dataset: plan.dataset, selection: selection,
             fields: fields, arrangement: arrangement)
         guard let opened, (opened.use == .count) == (use == .count) else { throw .error(WireError(.invalidToken)) }
-        guard holds(opened.rights, plan, view) else {
-            throw .error(outdated(pausedUntil: plan.endOfPause { holds(opened.rights, $0, view) }))
+        guard opened.rights == stamp(of: plan) else {
+            throw .error(outdated(pausedUntil: plan.endOfPause { opened.rights == stamp(of: $0) }))
         }
         switch opened.position {
         case let .at(key): return .at(key)
@@ -39,13 +39,6 @@ package struct Paging {
         return WireError(.invalidToken, detail: "sharing is paused until \(TimestampText.write(end.milliseconds))")
     }
 
-    private func holds(_ rights: PageToken.Rights, _ plan: AccessPlan, _ view: borrowing ReadView) -> Bool {
-        switch rights {
-        case let .policy(index): index == view.state.policyIndex
-        case let .plan(rights): rights == stamp(of: plan)
-        }
-    }
-
     /// Whether the answer may depend on the folding.
     package var mayFold: Bool { Column.mayBeFolded(in: selection.filter) || Column.mayBeFolded(in: arrangement) }
 
@@ -58,9 +51,7 @@ package struct Paging {
             case let .at(key): .at(key)
             case let .after(key): .after(key)
             }
-        // Nodes of release 0.1.0 go on with no other tokens than their own; above the first level there is none.
-        let rights: PageToken.Rights =
-            view.catalogue.level == .first ? .policy(view.state.policyIndex) : .plan(stamp(of: plan))
+        let rights: UInt64 = stamp(of: plan)
         let use = use == .scan && !arrangement.isEmpty && start.isAmongWithheld ? .withheld : use
         return PageToken(use: use, principal: plan.principal, dataset: plan.dataset, rights: rights, position: position)
             .sealed(key: view.catalogue.tokenKey, selection: selection, fields: fields, arrangement: arrangement)

@@ -20,7 +20,7 @@ package struct PositionSeal {
     private let fields: UInt64
 
     private static let salted = SaltedSeal(label: "kho position", bytes: Limits.positionBytes)
-    /// A position of release 0.4.0 has no hint. So many numbers below and above the caller's are tried for it, which
+    /// A stored position may have no hint. So many numbers below and above the caller's are tried for it, which
     /// costs less than a step of a scan.
     private static let triedNumbers: Int = 256
 
@@ -82,7 +82,7 @@ package struct PositionSeal {
         let candidates = ([hint] + near).lazy.map { bound(to: $0) }
         guard let plain = Self.salted.open(sealed, key: key, associatedWithOneOf: candidates) else { return false }
         guard let text = PositionText(plain, in: cluster) else { return true }
-        // A position of release 0.4.0 has no name. In its own cluster it counts as another principal's.
+        // A position without a history has no name. In its own cluster it counts as another principal's.
         return text.position.history != nil && text.name ?? name == name
     }
 

@@ -10,9 +10,8 @@ import Store
 ///
 /// `records`: 0 the copy has been through them, 1 it goes on at the key, 2 after the key.
 ///
-/// Release 0.4.0 writes zeros for the history, and does not read it. Where the key leaves no space for the history, it
-/// is XORed into the cluster id. A node of 0.4.0 then begins a new copy, and so does another cluster, which reads a
-/// history that it does not have.
+/// A position that a client has stored may have zeros for the history. Where the key leaves no space for the history,
+/// it is XORed into the cluster id. Another cluster then reads a history that it does not have, and begins a new copy.
 struct PositionText {
     let position: FeedPosition
     /// A hash of the requested fields.

@@ -62,7 +62,7 @@ extension GatedRead {
         on key: [UInt8]?, asking fields: FieldMask?, through plan: AccessPlan, of replica: Replica,
         _ view: borrowing ReadView, read: (GatedRead) throws(ReadRefusal) -> Void
     ) -> SpeculativeAnswer? {
-        guard let personal = plan.personal, personal.isShown(by: fields), view.catalogue.level.dropsFrames,
+        guard let personal = plan.personal, personal.isShown(by: fields),
             gate.isIdle, gate.batch.limits.isFarFromLimits(gate.batch.logged(plan, personal: personal), view)
         else { return nil }
         let answer = SpeculativeAnswer(self, key: key, plan: plan, snapshot: view.state)

@@ -11,7 +11,7 @@ package struct FeedPosition: Equatable, Sendable {
     package var cursor: ChangeCursor
     /// Where a new copy goes on through the records; nil when it has been through all.
     package var records: ReadView.Start?
-    /// The newest snapshot that the copy has rows of, which may be far after the cursor. Release 0.4.0 gives none.
+    /// The newest snapshot that the copy has rows of, which may be far after the cursor. A stored position may lack it.
     package var history: HistoryFingerprint?
 
     /// The index that a node must have applied to judge the position.

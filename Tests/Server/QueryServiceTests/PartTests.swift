@@ -1,5 +1,4 @@
 import Core
-import Cryptography
 import Reads
 import Records
 import Testing
@@ -113,52 +112,35 @@ import Wire
         let key = [UInt8](repeating: 7, count: 32)
         let selection = Selection(prefix: [1], filter: "a = 1")
         let masks: [FieldMask?] = [nil, FieldMask(), FieldMask([FieldID(1)]), FieldMask([FieldID(2)])]
-        for rights in [PageToken.Rights.policy(LogIndex(3)), .plan(3)] {
-            let token = PageToken(use: .scan, principal: PrincipalID(1), dataset: DatasetID(2), rights: rights, position: .after([1]))
-            func read(_ sealed: [UInt8], _ fields: FieldMask?, by principal: UInt32 = 1, of dataset: UInt32 = 2) -> PageToken? {
-                PageToken(
-                    sealed, key: key, principal: PrincipalID(principal), dataset: DatasetID(dataset), selection: selection, fields: fields)
-            }
-            for mask in masks {
-                let sealed = token.sealed(key: key, selection: selection, fields: mask)
-                for other in masks { #expect((read(sealed, other) == token) == (mask == other)) }
-                #expect(read(sealed, mask, by: 2) == nil && read(sealed, mask, of: 1) == nil)
-            }
+        let rights: UInt64 = 3
+        let token = PageToken(use: .scan, principal: PrincipalID(1), dataset: DatasetID(2), rights: rights, position: .after([1]))
+        func read(_ sealed: [UInt8], _ fields: FieldMask?, by principal: UInt32 = 1, of dataset: UInt32 = 2) -> PageToken? {
+            PageToken(
+                sealed, key: key, principal: PrincipalID(principal), dataset: DatasetID(dataset), selection: selection, fields: fields)
         }
-    }
-
-    /// A node of the first release opens a token with the cluster's own key; what a higher level seals has a key of its own.
-    @Test func onlyTokensOfTheFirstLevelAreSealedWithTheClustersKey() {
-        let key = [UInt8](repeating: 7, count: 32)
-        func sealed(_ rights: PageToken.Rights) -> [UInt8] {
-            PageToken(use: .count, principal: PrincipalID(1), dataset: DatasetID(2), rights: rights, position: .after([1]))
-                .sealed(key: key, selection: Selection(), fields: nil)
+        for mask in masks {
+            let sealed = token.sealed(key: key, selection: selection, fields: mask)
+            for other in masks { #expect((read(sealed, other) == token) == (mask == other)) }
+            #expect(read(sealed, mask, by: 2) == nil && read(sealed, mask, of: 1) == nil)
         }
-        // Prefix, from, has end, filter, all fields: what is bound.
-        let bound: [UInt8] = [0, 0, 0, 0, 0, 0, 0, 0]
-        let plain = AESGCM.open(sealed(.policy(LogIndex(3))), key: key, associated: bound)
-        #expect(plain?.prefix(22) == [1, 2, 0, 0, 0, 1, 0, 0, 0, 2, 0, 0, 0, 0, 0, 0, 0, 3, 1, 0, 1, 1])
-        #expect(AESGCM.open(sealed(.plan(3)), key: key, associated: bound) == nil)
-        #expect(Set((0..<100).map { _ in Array(sealed(.plan(3)).prefix(10)) }).count == 100, "each has a salt of its own")
     }
 
     /// It holds the last key examined, which its bearer may not see, nor how long it is.
     @Test func everyPageTokenIsAsLong() {
         let key = [UInt8](repeating: 7, count: 32)
-        for rights in [PageToken.Rights.policy(LogIndex(3)), .plan(.max)] {
-            func sealed(_ position: PageToken.Position) -> [UInt8] {
-                PageToken(use: .count, principal: PrincipalID(1), dataset: DatasetID(2), rights: rights, position: position)
-                    .sealed(key: key, selection: Selection(), fields: nil)
-            }
-            let lengths = [0, 1, 40, Limits.recordKeyBytes].flatMap { count in
-                [PageToken.Position.at, PageToken.Position.after].map { sealed($0([UInt8](repeating: 0x61, count: count))).count }
-            }
-            #expect(Set(lengths) == [556])
-            for longest in [PageToken.Position.at, PageToken.Position.after].map({ $0([UInt8](repeating: 0x61, count: Limits.recordKeyBytes)) }) {
-                let read = PageToken(
-                    sealed(longest), key: key, principal: PrincipalID(1), dataset: DatasetID(2), selection: Selection(), fields: nil)
-                #expect(read?.position == longest && read?.rights == rights)
-            }
+        let rights: UInt64 = .max
+        func sealed(_ position: PageToken.Position) -> [UInt8] {
+            PageToken(use: .count, principal: PrincipalID(1), dataset: DatasetID(2), rights: rights, position: position)
+                .sealed(key: key, selection: Selection(), fields: nil)
+        }
+        let lengths = [0, 1, 40, Limits.recordKeyBytes].flatMap { count in
+            [PageToken.Position.at, PageToken.Position.after].map { sealed($0([UInt8](repeating: 0x61, count: count))).count }
+        }
+        #expect(Set(lengths) == [556])
+        for longest in [PageToken.Position.at, PageToken.Position.after].map({ $0([UInt8](repeating: 0x61, count: Limits.recordKeyBytes)) }) {
+            let read = PageToken(
+                sealed(longest), key: key, principal: PrincipalID(1), dataset: DatasetID(2), selection: Selection(), fields: nil)
+            #expect(read?.position == longest && read?.rights == rights)
         }
     }
 }

@@ -56,7 +56,6 @@ final class BindHandler {
             return give(.anonymous(by: holder.id), as: .anonymous, Bind.anonymous, key, endsAt: .max, exchange, view)
         }
         let catalogue = view.catalogue
-        guard catalogue.level.knowsIssuers else { return exchange.fail(.unsupported) }
         let now = exchange.loop.tokenTime(view.state.time)
         switch tokens.verify(token, from: holder.id, in: catalogue, at: now, grace: grace) {
         case let .success(token):

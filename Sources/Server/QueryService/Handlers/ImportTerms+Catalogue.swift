@@ -29,7 +29,6 @@ extension ImportTerms {
                 grant.actions.contains(.write) && plan.visible.isSubset(of: grant.fields.subtracting(plan.needsProbe))
                     && readers.allSatisfy { grant.condition == nil || $0.condition == grant.condition }
             }
-        comparesValues = catalogue.level.comparesShownValues
         recordsLeft = try exchange.loop.gate.recordsLeft(by: inForce, view)
         let seen = inForce.isOwner ? nil : inForce
         versionKey = Self.key(of: dataset.id, for: agency, seeing: seen, secret: catalogue.tokenKey)

@@ -143,7 +143,4 @@ final class LoopContext: @unchecked Sendable {
 
 extension WireError {
     static let tryAnotherNode: WireError = WireError(.unavailable, retryAfterMilliseconds: 200)
-    static let awaitsUpgrade: WireError = WireError(
-        .unavailable, retryAfterMilliseconds: 200,
-        detail: "the cluster is below level \(Level.oldestServed): an administrator must run kho cluster upgrade")
 }

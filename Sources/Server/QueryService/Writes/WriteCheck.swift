@@ -13,27 +13,9 @@ enum WriteCheck {
         let error: WireError
     }
 
-    /// What becomes of a write's `described at`.
-    enum DescriptionCheck {
-        /// The entry carries it, if there is one, and the state machine checks it.
-        case inEntry
-        /// Entries of this level cannot carry it, and it is that of the snapshot.
-        case current
-        /// Entries of this level cannot carry it, and the snapshot has another catalogue.
-        case outdated
-    }
-
-    /// Only `inEntry` holds for any snapshot. The others need one behind a barrier: an older one may lack a change of
-    /// the catalogue, or of the level.
-    static func description(of write: WriteBody, _ view: borrowing ReadView) -> DescriptionCheck {
-        if write.describedAt == LogIndex(0) || view.catalogue.level.checksDescriptions { return .inEntry }
-        return write.describedAt == view.state.policyIndex ? .current : .outdated
-    }
-
     /// Whether the state machine would refuse the write because the catalogue has changed since it was described.
     static func isOutdated(_ write: WriteBody, _ view: borrowing ReadView) -> Bool {
-        guard view.catalogue.level.checksDescriptions, write.describedAt != LogIndex(0) else { return false }
-        return write.describedAt < view.state.policyIndex
+        write.describedAt != LogIndex(0) && write.describedAt < view.state.policyIndex
     }
 
     /// The first operation that is not allowed; nil if all are.
@@ -52,13 +34,13 @@ enum WriteCheck {
                 guard operation.isErasure else { return Denial(dataset: operation.dataset, error: closed) }
                 plan = view.catalogue.planIfOpen(of: principal, for: operation.dataset, at: time)
             }
-            if operation.concernsErasure, plan?.isOwner != true || !view.catalogue.level.knowsErasures {
-                var error: WireError = plan?.isOwner == true ? .erasureNeedsLevel : .onlyOwnerErases
+            if operation.concernsErasure, plan?.isOwner != true {
+                var error: WireError = .onlyOwnerErases
                 error.operation = place
                 return Denial(dataset: operation.dataset, error: error)
             }
             if operation.shownDigest != nil {
-                guard view.catalogue.level.comparesShownValues, operation.dataset == write.operations[0].dataset else {
+                guard operation.dataset == write.operations[0].dataset else {
                     return Denial(dataset: operation.dataset, error: WireError(.unsupported, operation: place))
                 }
                 writer.compares = true

@@ -76,7 +76,6 @@ final class WriteHandler {
         let allowed: Writer?
         do throws(StoreError) {
             allowed = try loop.store.withReadView { view throws(StoreError) in
-                guard WriteCheck.description(of: write, view) == .inEntry else { return nil }
                 guard var writer = writer(caller, from: connection, view) else { return nil }
                 guard WriteCheck.denied(write, by: &writer, view: view, plans: &loop.plans) == nil else { return nil }
                 guard !writer.compares else { return nil }
@@ -94,7 +93,7 @@ final class WriteHandler {
         }
         // A principal that was bound from an older state is confirmed after a barrier first.
         guard let writer = allowed, connection.identity.isConfirmed(writer.principal) else { return false }
-        propose(write, .inEntry, stream: stream, by: writer, from: connection)
+        propose(write, stream: stream, by: writer, from: connection)
         return true
     }
 
@@ -147,8 +146,7 @@ final class WriteHandler {
                     filtered = (nil, false, receipt)
                 } catch { return exchange.refuse(error) }
             }
-            let check = WriteCheck.description(of: message, view)
-            return propose(message, check, filtered, stream: exchange.stream, by: writer, from: exchange.connection)
+            return propose(message, filtered, stream: exchange.stream, by: writer, from: exchange.connection)
         }
         if denial.error.code == .unsupported { return exchange.fail(with: denial.error) }
         // A retry of what took effect is answered so, even if the right has gone since.
@@ -185,15 +183,13 @@ final class WriteHandler {
     }
 
     private func propose(
-        _ write: WriteBody, _ check: WriteCheck.DescriptionCheck, _ filtered: Filtered? = nil, stream: UInt32, by writer: Writer,
+        _ write: WriteBody, _ filtered: Filtered? = nil, stream: UInt32, by writer: Writer,
         from connection: ClientConnection
     ) {
-        guard check != .outdated else { return refuseOutdated(write, stream: stream, by: writer, from: connection) }
         // Before the outcome is known: afterwards this error would tell that the value is taken.
         guard !writer.probes || loop.gate.isLogReady else { return connection.fail(stream, .noDisclosureLog) }
-        let describedAt = check == .inEntry ? write.describedAt : LogIndex(0)
-        let (session, sequence) = (write.session, write.sequence)
-        let omitsRows = filtered?.omitsRows == true || write.omitsRows && loop.store.level.notesOmittedRows
+        let (session, sequence, describedAt) = (write.session, write.sequence, write.describedAt)
+        let omitsRows = filtered?.omitsRows == true || write.omitsRows
         func encoded(_ operations: RawSpan) -> [UInt8] {
             WriteCommand.encoded(
                 by: writer.bearer, principal: writer.principal, session: session, sequence: sequence,
@@ -205,26 +201,6 @@ final class WriteHandler {
             ProposedWrite(
                 command: command, connection: connection, stream: stream, writer: writer, opcode: write.opcode,
                 dataset: write.operations[0].dataset, mayBeFiltered: write.skipsUnchanged(on: connection), unchanged: filtered?.unchanged))
-    }
-
-    /// Answers `CATALOGUE_CHANGED` below level 3. That error is final, but an earlier attempt may have taken effect or
-    /// be in flight. So a write that every level denies takes the sequence number: the session then returns the earlier
-    /// attempt's answer, or refuses that attempt when it arrives.
-    private func refuseOutdated(
-        _ write: WriteBody, stream: UInt32, by writer: Writer, from connection: ClientConnection
-    ) {
-        guard write.session != .none else {
-            connection.fail(stream, .catalogueChanged)
-            return
-        }
-        let denied = WriteCommand(
-            principal: writer.principal, session: write.session, sequence: write.sequence,
-            policyIndex: loop.store.applied.policyIndex,
-            operations: [WriteOperation(kind: .delete, dataset: DatasetID(0), key: Array("0".utf8))])
-        proposer.propose(
-            ProposedWrite(
-                command: Command.write(denied).by(writer.bearer).encoded(), connection: connection, stream: stream,
-                writer: writer, opcode: write.opcode, dataset: write.operations[0].dataset, isOutdated: true))
     }
 }
 

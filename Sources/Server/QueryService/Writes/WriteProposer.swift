@@ -16,8 +16,6 @@ struct ProposedWrite: @unchecked Sendable {
     let opcode: Opcode
     /// The dataset of its first operation.
     let dataset: DatasetID
-    /// A denial is answered with `CATALOGUE_CHANGED`.
-    var isOutdated = false
     /// This attempt or an earlier one may lack operations, so the index of a refused one means nothing to the client.
     var mayBeFiltered: Bool = false
     /// Nil unless this attempt has found unchanged operations, or compares values.
@@ -48,11 +46,10 @@ final class WriteProposer: @unchecked Sendable {
     private func proposeGathered() {
         var all: [ProposedWrite] = []
         swap(&all, &proposing)
-        let most = loop.store.level.groupsProposals ? Limits.groupedCommands : 1
         var rest = all[...]
         while !rest.isEmpty {
             var bytes = 0
-            let fitting = rest.prefix(most).prefix { write in
+            let fitting = rest.prefix(Limits.groupedCommands).prefix { write in
                 bytes += write.command.count
                 return bytes <= Limits.groupedCommandBytes
             }
@@ -109,8 +106,6 @@ final class WriteProposer: @unchecked Sendable {
             GatedRead(gate: loop.gate, outbox: connection.outbox, stream: stream).send(written, unchanged)
             connection.answered(stream)
         case .session(let session): connection.reply(.sessionOpened(SessionOpened(session: session)), on: stream)
-        case .failed(let error) where write.isOutdated && error.code == .denied:
-            connection.fail(stream, .catalogueChanged)
         case .failed(let refusal):
             let error: WireError = pause(behind: result, of: write) ?? refusal
             if error.code == .denied {
