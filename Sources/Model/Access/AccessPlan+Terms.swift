@@ -51,7 +51,7 @@ extension AccessPlan {
         var out = ByteWriter(capacity: 256)
         var given: [[UInt8]] = []
         for grant in grants {
-            if sortsRights, grant.account != nil { given.append(grant.encoded) } else { out.write(raw: grant.encoded) }
+            if grant.account != nil { given.append(grant.encoded) } else { out.write(raw: grant.encoded) }
         }
         for right in Set(given).sorted(by: { $0.lexicographicallyPrecedes($1) }) { out.write(raw: right) }
         for field in schema.fields {

@@ -54,8 +54,6 @@ package final class AccessPlan: Sendable {
     let required: FieldMask
     /// Whether some grant has `add`, also a paused one.
     let hasAdd: Bool
-    /// Whether `rights` leaves out the order and the repetitions of agreements. Nodes up to release 0.7.0 count them.
-    let sortsRights: Bool
     /// Reading actions for which every record shows all of the visible schema: none has to be looked at for that. Empty if grants differ in their actions, or have conditions.
     private let unconditional: Actions
     /// The condition of the one grant that there is, if it is such a test, as that of most is who see some of the records. Then it is all that a record is asked, and the grant's actions and fields are the plan's.
@@ -79,7 +77,7 @@ package final class AccessPlan: Sendable {
     /// Whether some of the grants, without the others, would allow a put only by a condition. Such a writer may put if absent, and
     /// a further grant must not take that away. False below `Level.three`.
     package let putsByCondition: Bool
-    /// Nil if nothing that the plan shows has to be logged: it is not personal, or the level keeps no log.
+    /// Nil if nothing that the plan shows has to be logged, since it is not personal.
     package let personal: PersonalData?
     /// `personal != nil`, without counting a reference for each GET.
     package let showsPersonalData: Bool
@@ -90,8 +88,6 @@ package final class AccessPlan: Sendable {
     @exclusivity(unchecked) package nonisolated(unsafe) var counts = ReadCounts()
     /// The prepared lookups, the oldest first. Unchecked for the same reason: each event loop has plans of its own.
     @exclusivity(unchecked) nonisolated(unsafe) var lookups: [PreparedLookup] = []
-    /// False below `Level.logsDisclosures`.
-    let keepsCounts: Bool
     /// If the dataset keeps its changes: the agreements in force, and then those that are over, the latest first.
     let terms: [Term]
     package let pausing: Pausing
@@ -235,14 +231,12 @@ package final class AccessPlan: Sendable {
         self.terms = terms.sorted { $0.until?.milliseconds ?? .max > $1.until?.milliseconds ?? .max }
         required = dataset.requiredFields
         hasAdd = grants.contains { $0.actions.contains(.add) } || pausing.lifted?.hasAdd == true
-        sortsRights = catalogue.level >= .seven
         self.validUntil = validUntil
         actions = grants.reduce(into: Actions()) { $0.formUnion($1.actions) }
         let readable = grants.filter { !$0.actions.isDisjoint(with: .read) }
         let visible = readable.reduce(FieldMask.none) { $0.union($1.fields) }
         self.visible = visible
-        keepsCounts = catalogue.level.logsDisclosures
-        let personal = catalogue.level.logsDisclosures ? PersonalData(dataset, grants: grants, visible: visible, in: catalogue) : nil
+        let personal = PersonalData(dataset, grants: grants, visible: visible, in: catalogue)
         (self.personal, showsPersonalData) = (personal, personal != nil)
         let name = principal.id == .anonymous ? principal.code : "\(principal.role.rawValue)/\(catalogue.path(of: principal.id))"
         let owner = catalogue.agency(dataset.owner)?.code ?? ""

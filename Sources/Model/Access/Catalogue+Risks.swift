@@ -77,10 +77,8 @@ extension Catalogue {
     }
 
     private func endedIndexes(of before: Dataset, _ after: Dataset) -> [String] {
-        // Below level 4 an index does not wait until its successor is built.
-        let heirs = after.listedIndexes.filter { level.keepsReplacedIndexes || before.hasIndex($0.id) }
         let ended = before.listedIndexes.filter { index in
-            index.uniqueColumns > 0 && !heirs.contains { $0.isAsStrict(as: index) }
+            index.uniqueColumns > 0 && !after.listedIndexes.contains { $0.isAsStrict(as: index) }
         }
         return ended.map { "the index \(before.text(of: $0)) ends, so duplicates are accepted" }
     }

@@ -210,7 +210,7 @@ package struct CatalogueDifference: Equatable, Sendable {
             ]
             for (member, differs) in others where differs { lines.append(Line("~ \(field.name).\(member)")) }
         }
-        if new.level.logsDisclosures { compareLogging(before, after) }
+        compareLogging(before, after)
         compareChanges(from: before.keepsChanges, to: after.keepsChanges)
         compareIndexes(before, after)
     }
@@ -218,7 +218,7 @@ package struct CatalogueDifference: Equatable, Sendable {
     private mutating func compareChanges(from before: Bool, to after: Bool) {
         guard before != after else { return }
         let kept = "keys of deleted records, and their values that agreements' conditions name, stay for 35 days"
-        let ended = "consumers can no longer follow the dataset; stored changes go now (below level 4: after 35 days)"
+        let ended = "consumers can no longer follow the dataset; stored changes go now"
         lines.append(after ? Line("+ changes", detail: kept) : Line("- changes", detail: ended))
     }
 

@@ -93,6 +93,6 @@ package struct PlanCache {
         let used = dropped + plans.values.filter { !$0.counts.isZero }
         dropped = []
         defer { for plan in used { plan.counts = ReadCounts() } }
-        return used.filter(\.keepsCounts).map { ($0.usageKey, $0.counts) }
+        return used.map { ($0.usageKey, $0.counts) }
     }
 }

@@ -20,7 +20,7 @@ extension Condition {
         return try parser.whole()
     }
 
-    /// Returns the filter with each literal that only `literal` reads in the spelling that nodes of every release take.
+    /// Returns the filter with each literal that only `literal` reads in the spelling that `parse(_:)` takes.
     /// All other bytes stay.
     ///
     /// - Parameters:

@@ -144,17 +144,13 @@ public struct SchemaViolation: Error, Equatable, Sendable {
 extension Schema {
     /// Checks values before they are stored. `complete`: they are the whole record, so that what is required must be among
     /// them. Membership of a code list needs the records and is checked where they are.
-    ///
-    /// - Parameter level: whose rules hold. A client does not know the cluster's, so it refuses only what every level does.
-    package func check(
-        _ values: [(FieldID, Value)], complete: Bool, level: Level = .first
-    ) throws(SchemaViolation) {
+    package func check(_ values: [(FieldID, Value)], complete: Bool) throws(SchemaViolation) {
         var seen = FieldMask()
         for (id, value) in values {
             guard id.rawValue <= Limits.fieldID, let field = field(id) else { throw SchemaViolation(field: id, rule: .unknownField) }
             guard !seen.contains(id) else { throw SchemaViolation(field: id, rule: .duplicateField) }
             seen.insert(id)
-            if let rule = field.broken(by: value, at: level) { throw SchemaViolation(field: id, rule: rule) }
+            if let rule = field.broken(by: value, at: .oldestServed) { throw SchemaViolation(field: id, rule: rule) }
         }
         guard complete else { return }
         for field in fields where field.required && !seen.contains(field.id) {

@@ -68,6 +68,4 @@ extension Limits {
     package static let filterWords: Int = 16
     /// `CONTAINS WORDS` of a filter that name one column. Each folds it anew, and a search may need one for each word.
     static let filterWordSearches: Int = filterWords
-    /// Columns of all `CONTAINS WORDS` of a filter, at a node without `Feature.wideSearch`.
-    package static let filterWordColumns: Int = 8
 }

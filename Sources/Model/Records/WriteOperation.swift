@@ -55,14 +55,14 @@ public struct WriteOperation: Equatable, Sendable {
     private var isMarked: Bool = false
     /// With the condition `absent`: the write is refused if any record of the dataset was erased after this index.
     package var noErasureAfter: LogIndex?
-    /// With the condition `none`, from level 6 on: the write is refused unless the writer sees the record, and the
+    /// With the condition `none`: the write is refused unless the writer sees the record, and the
     /// values that it replaces have this `ShownDigest`.
     package var shownDigest: UInt64?
 
     /// Whether it is a deletion that was made by `erasure(of:in:if:)`.
     public var isErasure: Bool { isMarked && kind == .delete }
 
-    /// Whether it needs the owner, level 4, and a node that knows erasures.
+    /// Whether it needs the owner, and a connection with the feature of erasures.
     package var concernsErasure: Bool { isErasure || noErasureAfter != nil }
 
     /// A deletion that no restoration from the archive and no undo takes back. Only the dataset's owner may erase.

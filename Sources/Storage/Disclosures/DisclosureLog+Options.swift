@@ -16,9 +16,7 @@ extension DisclosureLog {
         package var keepDays = 400
         package var fileBytesMax = Limits.disclosureFileBytes
         package var markSumsMax = Limits.disclosureMarkSums
-        /// Whether the open file may get a `LineJournal`. No release that would overlook one may open the folder then.
-        package var allowsJournal: @Sendable () -> Bool = { false }
-        /// The size of that journal. A file gets it, or another try, after each so many batches: a quiet log needs none.
+        /// The size of a `LineJournal`. A file gets it, or another try, after each so many batches.
         package var journalBytes: Int = Limits.disclosureJournalBytes, batchesBeforeJournal: Int = 100
         /// The day of the node's state by the log time; nil without a state.
         package var stateDay: LocalDay?

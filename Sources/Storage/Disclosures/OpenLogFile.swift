@@ -74,8 +74,7 @@ struct OpenLogFile {
     /// Counts a batch, and makes the journal when that is due. Without one, the file itself is synced.
     mutating func addJournalIfDue(in folder: any OpenFolder, _ options: DisclosureLog.Options) {
         batches += 1
-        guard journal == nil, journaled.isEmpty, batches % options.batchesBeforeJournal == 0, options.allowsJournal()
-        else { return }
+        guard journal == nil, journaled.isEmpty, batches % options.batchesBeforeJournal == 0 else { return }
         hasMadeJournal = true
         journal = try? LineJournal(of: handle.path, bytes: options.journalBytes, in: folder, on: disk)
     }

@@ -78,7 +78,7 @@ private func compareInPlace(_ bytes: [UInt8]) throws {
         try schemaOfAllKinds.append(recordOf: encoded, in: bytes.span.bytes, over: nil, modifiedAt: index, time: time, level: .newest, to: &found.record)
     } catch { found.violation = error }
     do throws(SchemaViolation) {
-        try schemaOfAllKinds.check(operation.fields.map { ($0.id, $0.value) }, complete: operation.kind == .put, level: .newest)
+        try schemaOfAllKinds.check(operation.fields.map { ($0.id, $0.value) }, complete: operation.kind == .put)
         let fields = schemaOfAllKinds.fields.map { ($0.id, operation.value(of: $0.id) ?? .null, $0.kind) }
         expected.record = RecordCodec.encode(key: operation.key, schemaVersion: 3, modifiedAt: index, time: time, fields: fields)
     } catch { expected.violation = error }

@@ -10,11 +10,11 @@ import Testing
         var catalogue = Catalogue()
         var index: UInt64 = 2
 
-        init(_ level: Level = .three) throws {
+        init() throws {
             _ = catalogue.genesis(
                 clusterName: "test", tokenKey: [UInt8](repeating: 7, count: 32), administratorAgency: "a",
                 administrator: "admin", at: LogIndex(1))
-            catalogue.raise(to: level, at: LogIndex(2))
+            catalogue.raise(to: .newest, at: LogIndex(2))
             let number: Document = ["name": "number", "kind": "string", "sensitivity": "sensitive"]
             _ = try lines(
                 .dataset, ["code": "d", "owner": "a", "class": "sharedOnRequest", "keySensitivity": "personal"],
@@ -69,9 +69,8 @@ import Testing
         #expect(try changes.lines(.dataset, ["code": "d", "person": .null]) == ["- person key"])
     }
 
-    @Test(arguments: [Level.revocations, .three])
-    func aLowerSensitivityWarnsWhereItEndsLogging(_ level: Level) throws {
-        var changes = try Changes(level)
+    @Test func aLowerSensitivityWarnsWhereItEndsLogging() throws {
+        var changes = try Changes()
         func warnings(keys: Document, field: Document) throws -> [String] {
             let fields: [Document] = [["name": "number", "sensitivity": field]]
             return try changes.lines(.dataset, ["code": "d", "keySensitivity": keys], fields: fields)
@@ -79,7 +78,7 @@ import Testing
         }
         #expect(try warnings(keys: "sensitive", field: "personal").isEmpty)
         let both = ["~ keys STOPS LOGGING", "~ field number STOPS LOGGING"]
-        #expect(try warnings(keys: .null, field: "internal") == (level.logsDisclosures ? both : []))
+        #expect(try warnings(keys: .null, field: "internal") == both)
         #expect(try warnings(keys: "internal", field: "public").isEmpty)
     }
 }

@@ -116,12 +116,6 @@ import Testing
         var old = try Province(level: .six)
         #expect(throws: CatalogueError.needs(.seven)) { try old.apply(.group, ["code": "g"]) }
         #expect(old.error(.offer, Self.offer) == .refused(.needs(.seven)))
-        for (kind, member, value): (ObjectKind, String, Document) in [
-            (.agreement, "consumerGroup", "g"), (.agreement, "actions", ["add"]), (.principal, "attributes", ["x": []]),
-        ] {
-            let change = CatalogueChange(kind: kind, document: .object([.init("code", "x"), .init(member, value)]))
-            #expect(throws: CatalogueError.needs(.seven, at: member)) { try old.catalogue.expectSubject(of: change) }
-        }
     }
 
     @Test mutating func theLimitsAreReached() throws {

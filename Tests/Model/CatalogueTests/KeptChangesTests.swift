@@ -3,7 +3,7 @@ import Testing
 
 @testable import Catalogue
 
-/// The member `changes` of a dataset (`Level.keepsChanges`).
+/// The member `changes` of a dataset (`Level.knowsChanges`).
 @Suite struct KeptChangesTests {
     @Test(arguments: [Level.first, .completedDocuments, .revocations])
     func anEarlierLevelRefusesItWithTheWayOn(_ level: Level) throws {

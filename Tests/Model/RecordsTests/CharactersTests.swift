@@ -25,9 +25,8 @@ import Testing
             let expected = isKnown ? nil : SchemaViolation(field: field, rule: .notNFC)
             #expect(
                 broken { () throws(SchemaViolation) in
-                    try schema.check([(field, value)], complete: false, level: .completedDocuments)
+                    try schema.check([(field, value)], complete: false)
                 } == expected)
-            #expect(broken { () throws(SchemaViolation) in try schema.check([(field, value)], complete: false) } == nil)
         }
     }
 

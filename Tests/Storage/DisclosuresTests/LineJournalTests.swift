@@ -19,19 +19,16 @@ import Testing
     private func read(_ path: String) throws -> [UInt8] { try disk.open(path, .read).read(1 << 20, at: 0) }
     private func write(_ bytes: [UInt8], to path: String) throws { try disk.open(path, .replace).write(bytes, at: 0) }
 
-    private func written(isAllowed: Bool = true) throws -> (log: DisclosureLog, path: String) {
-        let log = rig.open {
-            $0.allowsJournal = { isAllowed }
-            $0.batchesBeforeJournal = 2
-        }
+    private func written() throws -> (log: DisclosureLog, path: String) {
+        let log = rig.open { $0.batchesBeforeJournal = 2 }
         for key in keys { try #require(try log.shows(key)) }
         return (log, rig.folder + "/" + rig.files[0].name)
     }
 
-    @Test(arguments: [false, true]) func theOpenFileHasEveryLineAndAStopLeavesNoJournal(isAllowed: Bool) throws {
-        let (log, path) = try written(isAllowed: isAllowed)
+    @Test func theOpenFileHasEveryLineAndAStopLeavesNoJournal() throws {
+        let (log, path) = try written()
         #expect(try rig.lines(read(path)).count == 6 && !read(path).contains(0))
-        #expect(try JournalLines.of(path, on: disk).map { rig.lines($0.bytes).count } == (isAllowed ? 4 : nil))
+        #expect(try JournalLines.of(path, on: disk).map { rig.lines($0.bytes).count } == 4)
         log.stop()
         #expect(try disk.names(in: rig.folder).count == 1)
     }

@@ -20,7 +20,7 @@ import Testing
         try world.edit(.dataset, ["code": "firms", "removed": ["owner"], "indexes": []])
     }
 
-    private func progress(_ world: Fixture) throws -> [Int?] {
+    private func progress(_ world: Fixture) throws -> [Int] {
         try world.store.withReadView { view throws(StoreError) in try view.unfinishedRemovals().map(\.percent) }
     }
 
@@ -101,7 +101,6 @@ import Testing
         let world: Fixture = try world(at: .three)
         try removeOwner(world)
         #expect(try world.finishSteps() == 1)
-        #expect(try progress(world) == [nil])
         #expect(try world.holds("OWNER"))
         try world.apply(.level(.four, actor: Fixture.admin))
         #expect(try progress(world) == [0])

@@ -33,9 +33,8 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - A dataset's key has a title (`knowsKeyTitles`).
     /// - Reads are logged and counted; datasets name their person, and agreements have a daily limit
     ///   (`logsDisclosures`).
-    /// - Datasets can keep their changes for WATCH (`keepsChanges`).
+    /// - Datasets can keep their changes for WATCH (`knowsChanges`).
     /// - Datasets can have indexes, and agreements the action `probe` (`knowsIndexes`).
-    /// - Commands travel to the leader in groups (`groupsProposals`).
     /// - There are rules, stewards, listed datasets, stamps and pauses (`knowsStewardship`).
     package static let three = Level(rawValue: 3)
 
@@ -58,7 +57,6 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     package static let five = Level(rawValue: 5)
 
     /// From release 0.7.0 on:
-    /// - Members tell each other how slow they are (`reportsVitals`).
     /// - A build can insert entries in the order of its index (`knowsIndexHints`).
     /// - A batch says that its unchanged rows were left out (`notesOmittedRows`).
     /// - A file can narrow an agreement that was extended (`narrowsExtendedAgreements`).
@@ -114,20 +112,11 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// Whether there is the action `add`, and agreements remember that they have covered every field.
     package var knowsAdding: Bool { self >= .seven }
 
-    /// Whether every member reads `dropped` lines of a disclosure log. It changes nothing that an entry makes.
-    package var dropsFrames: Bool { self >= .seven }
-
     /// Whether there is `Command.fence`.
     package var logsFences: Bool { self >= .seven }
 
     /// Whether a step of no records must complete its index.
     package var checksBuildEnds: Bool { self >= .seven }
-
-    /// Whether a build that knows this level answers a numbered ping. It does so whatever the cluster's level is.
-    package var answersPings: Bool { self >= .seven }
-
-    /// Whether a build that knows this level reports its delays. It does so whatever the cluster's level is.
-    package var reportsVitals: Bool { self >= .six }
 
     /// Whether an entry can name records that a build is to index ahead of its cursor.
     package var knowsIndexHints: Bool { self >= .six }
@@ -191,25 +180,16 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     package var logsDisclosures: Bool { self >= .three }
 
     /// Whether a dataset can say `changes: true`, and the state notes since when rights have held.
-    package var keepsChanges: Bool { self >= .three }
+    package var knowsChanges: Bool { self >= .three }
 
     /// Whether a dataset can have secondary indexes, and an agreement the action `probe`.
     package var knowsIndexes: Bool { self >= .three }
 
-    /// Whether every member reads a message that forwards several commands. It changes nothing that an entry makes.
-    package var groupsProposals: Bool { self >= .three }
-
     /// Whether the catalogue holds rules, stewards, listed datasets, references, stamps and pauses.
     package var knowsStewardship: Bool { self >= .three }
 
-    /// Whether a build that knows this level tells its clock. It does so whatever the cluster's level is.
-    package var comparesClocks: Bool { self >= .four }
-
     /// Whether every value of the state has a checksum.
     package var checksEverything: Bool { self >= .four }
-
-    /// Whether a build that knows this level reports its space. It does so whatever the cluster's level is.
-    package var reportsSpace: Bool { self >= .four }
 
     /// Whether the state holds the times for which a disclosure log may be incomplete.
     package var knowsLogGaps: Bool { self >= .four }

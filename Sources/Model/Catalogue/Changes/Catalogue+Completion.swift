@@ -1,7 +1,7 @@
 import Core
 import Records
 
-/// A change as a cluster of the first level takes it: with a whole document.
+/// A change with its whole document.
 package struct CompletedChange: Equatable, Sendable {
     /// The completed change; nil where the object stays as it is, whatever the document says.
     package var change: CatalogueChange?
@@ -57,9 +57,7 @@ extension Catalogue {
         guard change.verb == .apply, let code = change.document.code("code") else { return }
         func lacks(_ members: String...) -> Bool { members.allSatisfy { change.document[$0] == nil } }
         // The state machine of a lower level can only call it an unknown member.
-        if change.kind == .principal, !lacks("clerk"), !level.knowsClerks { throw .needs(.five, at: "clerk") }
         for name in ["limited", Withdrawn.key] where !lacks(name) && level < .eight { throw .needs(.eight, at: name) }
-        if let member = change.document.memberOfLevelSeven, level < .seven { throw .needs(.seven, at: member) }
         let message: String
         if change.kind == .dataset, lacks("owner", "fields"), dataset(code: code) == nil {
             message =
@@ -169,10 +167,6 @@ extension Catalogue {
         guard let code = document.code("code"), let old = agreement(code: code) else {
             return completedNew(.agreement, code: document.code("code"), document)
         }
-        if !level.correctsRights, old.state != .revoked, document.member("where") == nil, let condition = old.condition
-        {
-            try expectWritable(condition, of: old)
-        }
         var base = self.document(of: old)
         // An agreement has one consumer, in one of these members.
         let consumers = ["consumer", "consumerAgency"] + (level.knowsGroups ? ["consumerGroup"] : [])
@@ -233,20 +227,6 @@ extension Catalogue {
         case .proposed: old.state
         case .approved: old.state == .proposed ? .approved : old.state
         case .suspended, .ended, .revoked: asked
-        }
-    }
-
-    /// Throws unless the condition's text says the same again: a cluster of the first level reads it anew.
-    private func expectWritable(_ condition: Condition, of agreement: Agreement) throws(CatalogueError) {
-        let dataset = dataset(agreement.dataset)
-        let shown = text(of: condition, on: dataset)
-        let again = try? Condition.parse(shown, level: level) { dataset?.schema.field(named: $0) }
-        guard again == condition else {
-            throw CatalogueError(
-                path: "where",
-                message:
-                    "the agreement's condition names a field that was deleted: give a new one, or null for every record"
-            )
         }
     }
 
@@ -370,16 +350,6 @@ extension Catalogue {
 }
 
 extension Document {
-    /// The member as it was written, `null` included.
-    fileprivate func member(_ name: String) -> Document? { self[name] }
-
-    /// The first member of an object or a steward's request that lower levels can only call unknown or malformed.
-    package var memberOfLevelSeven: String? {
-        if self["actions"]?.array?.contains("add") == true { return "actions" }
-        if self["attributes"]?.members?.contains(where: { $0.value.array != nil }) == true { return "attributes" }
-        return ["consumerGroup", "members"].first { self[$0] != nil }
-    }
-
     /// A code as text: in YAML 219 is a number.
     package func code(_ name: String) -> String? { self[name]?.string ?? self[name]?.int.map { String($0) } }
 

@@ -2,8 +2,8 @@ import Core
 
 /// Refuses changes that would give a right which nobody has asked for.
 ///
-/// A node calls these on the copy on which it has tried a change, before it proposes the change. So they hold at every
-/// level and for every door, and no entry of the log depends on them.
+/// A node calls these on the copy on which it has tried a change, before it proposes the change. So they hold for
+/// every door, and no entry of the log depends on them.
 extension Catalogue {
     /// Throws if a file or a verb has made an object that shows more than its author can expect.
     ///
@@ -11,7 +11,7 @@ extension Catalogue {
     package func expectNoOmission(in result: CatalogueResult, by document: Document, since old: Catalogue)
         throws(CatalogueError)
     {
-        if result.kind == .dataset, let new = dataset(code: result.code), level.correctsRights {
+        if result.kind == .dataset, let new = dataset(code: result.code) {
             let before = old.dataset(code: new.code)
             let least = new.leastKeySensitivity
             let opens = before.map { $0.sharing == .sharedOnRequest && new.keySensitivity == .public } ?? true

@@ -111,31 +111,21 @@ extension Catalogue {
         _ change: CatalogueChange, by actor: PrincipalID? = nil, at index: LogIndex, time: LogTime = .zero
     ) throws(CatalogueError) -> CatalogueResult {
         guard level >= .completedDocuments else { return try carryOut(change, by: actor, at: index, time: time) }
-        return try applyCompleted(change, by: actor, at: index, time: time).result
-    }
-
-    /// Applies a change whose document may leave out what stays, at whatever level: a node does so on a copy before it asks for the change, which at the first
-    /// level it makes whole itself.
-    ///
-    /// - Returns: what it did, and the change with its whole document; nil if the object stays as it is.
-    package mutating func applyCompleted(
-        _ change: CatalogueChange, by actor: PrincipalID? = nil, at index: LogIndex, time: LogTime
-    ) throws(CatalogueError) -> (result: CatalogueResult, whole: CatalogueChange?) {
         if change.verb == .apply, level.grantsNothingByOmission, let withdrawn = try Withdrawn(in: change, at: level) {
             var rest = change
             rest.document = change.document.removing(Withdrawn.key)
-            var done = try applyCompleted(rest, by: actor, at: index, time: time)
-            take(withdrawn, into: &done.result, by: actor, at: index, time: time)
-            return done
+            var result = try apply(rest, by: actor, at: index, time: time)
+            take(withdrawn, into: &result, by: actor, at: index, time: time)
+            return result
         }
         let completed = try completed(change)
         guard let whole = completed.change else {
             let code = change.document.code("code") ?? ""
-            return (CatalogueResult(effect: .unchanged, kind: change.kind, code: code, stored: nil, notes: completed.notes), nil)
+            return CatalogueResult(effect: .unchanged, kind: change.kind, code: code, stored: nil, notes: completed.notes)
         }
         var result = try carryOut(whole, by: actor, at: index, time: time)
         result.notes += completed.notes
-        return (result, whole)
+        return result
     }
 
     /// Applies a change whose document is whole.

@@ -13,7 +13,7 @@ extension Catalogue {
         if level.keepsWithdrawals { members.append("removed") }
         if level.knowsKeyTitles { members.append("keyTitle") }
         if level.logsDisclosures { members.append("person") }
-        if level.keepsChanges { members.append("changes") }
+        if level.knowsChanges { members.append("changes") }
         if level.knowsIndexes { members.append("indexes") }
         if level.knowsStewardship { members.append("listed") }
         if level.knowsKeyParts { members.append("keyFrom") }
@@ -21,7 +21,7 @@ extension Catalogue {
         if document["about"] != nil, !level.knowsAbout { throw Self.tooEarly("about", for: .completedDocuments) }
         if document["keyTitle"] != nil, !level.knowsKeyTitles { throw Self.tooEarly("keyTitle", for: .three) }
         if document["person"] != nil, !level.logsDisclosures { throw Self.tooEarly("person", for: .three) }
-        if document["changes"] != nil, !level.keepsChanges { throw Self.tooEarly("changes", for: .three) }
+        if document["changes"] != nil, !level.knowsChanges { throw Self.tooEarly("changes", for: .three) }
         if document["indexes"] != nil, !level.knowsIndexes { throw Self.tooEarly("indexes", for: .three) }
         try expectStewardship(for: document["listed"], at: "listed", of: "datasets")
         let reader = try DocumentReader(

@@ -42,16 +42,3 @@ extension Dataset {
         return parts
     }
 }
-
-extension Catalogue {
-    /// Protects the keys of all datasets, when level 8 begins. Returns what the store must write.
-    package mutating func protectKeys() -> [CatalogueResult] {
-        var results: [CatalogueResult] = []
-        for var dataset in datasets where dataset.keySensitivity < dataset.leastKeySensitivity {
-            dataset.protectKeys()
-            put(dataset)
-            results.append(Self.stored(dataset, isNew: false, code: dataset.code))
-        }
-        return results
-    }
-}

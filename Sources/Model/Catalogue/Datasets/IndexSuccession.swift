@@ -77,22 +77,6 @@ extension Catalogue {
         dataset.indexes.contains(where: \.hasFirstFolding) ? .one : Folding(at: level)
     }
 
-    /// Replaces each index of folding 1 by its twin, in the entry that raises the level to 4.
-    package mutating func addTwins(at index: LogIndex) -> [CatalogueResult] {
-        var results: [CatalogueResult] = []
-        for old in datasets where old.indexes.contains(where: \.hasFirstFolding) {
-            var dataset: Dataset = old
-            dataset.indexes.removeAll(where: \.hasFirstFolding)
-            dataset.indexes += zip(old.indexes.filter(\.hasFirstFolding), nextID...).map { $0.twin(id: $1) }
-            guard let all = try? IndexSuccession.indexes(of: dataset, replacing: old) else {
-                unreachable("dataset \(old.id) had replaced indexes below level 4")
-            }
-            dataset.indexes = all
-            results.append(update(dataset, at: index))
-        }
-        return results
-    }
-
     /// Drops a dataset's replaced indexes that are no longer needed, as a change at this index of the log.
     ///
     /// - Parameter built: the numbers of its indexes that are built.
@@ -106,7 +90,7 @@ extension Catalogue {
         return update(dataset, at: index)
     }
 
-    private mutating func update(_ dataset: Dataset, at index: LogIndex) -> CatalogueResult {
+    mutating func update(_ dataset: Dataset, at index: LogIndex) -> CatalogueResult {
         put(dataset)
         changed(at: index)
         return CatalogueResult(

@@ -19,7 +19,6 @@ extension Catalogue {
             "attributes": .object(principal.attributes.map { .init($0.name, $0.document) }), "active": .bool(principal.active),
         ]
         var members = first.members ?? []
-        // A cluster of the first level does not know these members.
         if principal.steward { members.append(.init("steward", true)) }
         if principal.clerk { members.append(.init("clerk", true)) }
         if principal.isLimited { members.append(.init("limited", true)) }
@@ -39,7 +38,7 @@ extension Catalogue {
         if let title = dataset.keyTitle { members.append(.init("keyTitle", .string(title))) }
         let parts = dataset.keyParts.compactMap(dataset.schema.field).map { Document.string($0.name) }
         if !parts.isEmpty { members.append(.init("keyFrom", .array(parts))) }
-        // A cluster of the first level does not know the member.
+        // A catalogue of the first level, as in a backup, never had the member: whoever applies its export must decide.
         if dataset.keySensitivity != .public || (standsAlone && level.correctsRights && dataset.mayPublishPersons) {
             members.append(.init("keySensitivity", .string(dataset.keySensitivity.name)))
         }

@@ -46,18 +46,3 @@ extension Actions {
         throw CatalogueError(path: "actions", message: "add needs write; grant both, or leave out add")
     }
 }
-
-extension Catalogue {
-    /// Notes which agreements allow whole records, when level 7 begins. Returns what the store must write.
-    package mutating func noteWholeAgreements() -> [CatalogueResult] {
-        var results: [CatalogueResult] = []
-        for var agreement in agreements where agreement.state != .revoked && agreement.actions.contains(.write) {
-            guard let dataset = dataset(agreement.dataset), agreement.allowsWriting(dataset.schema.mask, of: dataset)
-            else { continue }
-            agreement.wasWhole = true
-            put(agreement)
-            results.append(Self.stored(agreement, isNew: false, code: agreement.code))
-        }
-        return results
-    }
-}

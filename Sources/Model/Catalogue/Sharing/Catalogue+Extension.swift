@@ -4,7 +4,7 @@ import Core
 extension Catalogue {
     /// Whether the owner's steward could extend the agreement at this time.
     package func isExtendable(_ agreement: Agreement, at time: LogTime) -> Bool {
-        level.extendsTerms && agreement.obstacleToExtension(at: time, bySteward: true) == nil
+        agreement.obstacleToExtension(at: time, bySteward: true) == nil
     }
 
     /// An approved agreement that gives the same consumer as much, from this one's end on or already now, and lasts

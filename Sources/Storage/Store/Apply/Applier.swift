@@ -8,13 +8,13 @@ import Records
 /// state and the same outcomes on every replica, however they are batched. Owned by the apply thread.
 final class Applier {
     /// The catalogue as of the last entry applied.
-    private(set) var catalogue: Catalogue { didSet { lastAdjusted = nil } }
+    var catalogue: Catalogue { didSet { lastAdjusted = nil } }
     /// The dataset whose figures were changed last. To ask the catalogue about it would copy that for each entry.
     @exclusivity(unchecked) private var lastAdjusted: (dataset: DatasetID, isDated: Bool)?
     private(set) var state: AppliedState
     let databases: Databases
     /// The newest level whose entries are applied.
-    private let knownLevel: Level
+    let knownLevel: Level
     /// What principals may do, as of the entries applied: compiled once, and again after a change of policy.
     var plans = PlanCache(isForApplying: true)
     /// That of the last operation: most are followed by one of the same principal into the same dataset.
@@ -264,45 +264,6 @@ final class Applier {
         let text = code?.string ?? (catalogue.level.keepsWithdrawals ? code?.int.map { String($0) } : nil)
         guard change.verb == .delete, change.kind == .dataset, let dataset = text.flatMap({ catalogue.dataset(code: $0) }) else { return 0 }
         return try records(of: dataset.id, transaction)
-    }
-
-    /// What entries behind this one make.
-    private func raise(to level: Level, by actor: PrincipalID, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) -> CommandOutcome {
-        if let refusal = refusal(of: actor) { return .rejected(refusal) }
-        let old = catalogue.level
-        try raiseLevel(to: level, at: entry, &transaction)
-        return .catalogueChanged(["level": .int(Int64(catalogue.level.rawValue)), "from": .int(Int64(old.rawValue))])
-    }
-
-    /// Does nothing unless the level is higher than the state's.
-    func raiseLevel(to level: Level, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) {
-        let old = catalogue.level
-        guard level > old else { return }
-        guard level <= knownLevel else { throw .laterLevel(level) }
-        catalogue.raise(to: level, at: entry.index)
-        if level.checksEverything, !old.checksEverything {
-            let usage = try ChecksumMigration.run(usage: try statistics(of: .usage, transaction), &transaction, databases)
-            if usage.records > 0 { summed[SummedDatabase.usage.rawValue] = usage }
-        }
-        try put(&transaction, databases.meta, StoredLevel.key, StoredLevel.encoded(level))
-        try put(&transaction, databases.catalogue, Catalogue.metaKey, catalogue.metaBytes)
-        if level.sweepsDeletedData, !old.sweepsDeletedData { try beginFirstSweeps(&transaction) }
-        if level.knowsAdding, !old.knowsAdding {
-            var changed = catalogue
-            let results = changed.noteWholeAgreements()
-            try adopt(changed, results, at: entry, &transaction)
-        }
-        if level.grantsNothingByOmission, !old.grantsNothingByOmission {
-            var changed = catalogue
-            let results = changed.protectKeys()
-            try adopt(changed, results, at: entry, &transaction)
-        }
-        if level.foldsAllPunctuation, !old.foldsAllPunctuation {
-            var changed = catalogue
-            let results = changed.addTwins(at: entry.index)
-            try adopt(changed, results, at: entry, &transaction)
-            try retireIndexes(at: entry, &transaction)
-        }
     }
 
     func put(_ transaction: inout WriteTransaction, _ database: CheckedDatabase, _ key: [UInt8], _ value: [UInt8]) throws(StoreError) {

@@ -107,7 +107,7 @@ extension Applier {
         _ results: [CatalogueResult], from old: Catalogue, to new: Catalogue, at entry: LogEntry,
         _ transaction: inout WriteTransaction
     ) throws(StoreError) {
-        guard new.level.keepsChanges else { return }
+        guard new.level.knowsChanges else { return }
         for result in results where result.effect == .deleted {
             // The catalogue's key is the object's kind and its number.
             for key in result.removed { try delete(&transaction, databases.meta, Since.prefix + key.dropFirst()) }

@@ -71,7 +71,7 @@ package struct BatchFilter {
         var out = ByteWriter()
         out.write(UInt16(kept.count))
         for operation in kept { out.write(raw: bytes.extracting(operation.range)) }
-        let omitsRows = level.notesOmittedRows && kept.count < operations.count
+        let omitsRows = kept.count < operations.count
         return Outcome(bytes: out.bytes, unchanged: unchanged, fields: fields, omitsRows: omitsRows)
     }
 

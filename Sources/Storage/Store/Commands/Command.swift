@@ -10,8 +10,7 @@ package enum Command: Equatable, Sendable {
     case openSession(PrincipalID)
     case write(WriteCommand)
     case catalogue(CatalogueCommand)
-    /// Raises the level of the state: what the entries behind this one make. Release 0.1.0 does not know this kind and stops at it, since it would
-    /// apply what follows otherwise than the others.
+    /// Raises the level of the state: what the entries behind this one make.
     case level(Level, actor: PrincipalID)
     /// Several changes of the catalogue that take effect together or not at all. Above the first level only.
     case catalogueChanges([CatalogueChange], actor: PrincipalID)

@@ -6,8 +6,7 @@ import Core
 ///     magic "KHOCKPT1" | cluster id 16 | generation u64 | applied index u64 | applied term u64 | LMDB transaction u64 |
 ///     page size u32 | the first two pages of the data file | CRC-32C of all before u32
 ///
-/// Of a state whose level is above the first the magic is "KHOCKPT2", and the level u16 follows it: release 0.1.0 knows no levels, and refuses such a
-/// checkpoint as one of a later format.
+/// Of a state whose level is above the first the magic is "KHOCKPT2", and the level u16 follows it.
 struct Checkpoint: Equatable {
     static let magic = Array("KHOCKPT1".utf8)
     static let magicWithLevel = Array("KHOCKPT2".utf8)

@@ -15,22 +15,14 @@ extension Applier {
         }
     }
 
-    /// Begins the sweeps for all that was deleted at earlier levels.
-    func beginFirstSweeps(_ transaction: inout WriteTransaction) throws(StoreError) {
-        for dataset in catalogue.datasets where dataset.hasDeletedFields {
-            try beginSweep(of: dataset.id, &transaction)
-        }
-        try beginSweepOfChanges(&transaction)
-    }
-
-    private func beginSweep(of dataset: DatasetID, _ transaction: inout WriteTransaction) throws(StoreError) {
+    func beginSweep(of dataset: DatasetID, _ transaction: inout WriteTransaction) throws(StoreError) {
         guard try records(of: dataset, transaction) > 0 else { return }
         try store(Sweep(dataset.rawValue), &transaction)
         let position: Int = try position(ofFigures: dataset, transaction)
         figures[position].figures.shownDigest = entryStamp
     }
 
-    private func beginSweepOfChanges(_ transaction: inout WriteTransaction) throws(StoreError) {
+    func beginSweepOfChanges(_ transaction: inout WriteTransaction) throws(StoreError) {
         if try statistics(of: .changes, transaction).records > 0 { try store(Sweep(Sweep.changes), &transaction) }
     }
 

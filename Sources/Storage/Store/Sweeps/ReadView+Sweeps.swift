@@ -6,8 +6,8 @@ import LMDB
 package struct UnfinishedRemoval: Equatable, Sendable {
     /// The dataset's code.
     package let dataset: String
-    /// How far its sweep is, from 0 to 99. Nil below level 4, where there is none.
-    package let percent: Int?
+    /// How far its sweep is, from 0 to 99.
+    package let percent: Int
 }
 
 extension ReadView {
@@ -16,9 +16,10 @@ extension ReadView {
         var all: [UnfinishedRemoval] = []
         for dataset in catalogue.datasets where dataset.hasDeletedFields {
             let records: UInt64 = try figures(of: dataset.id).records
-            let sweep: Sweep? = try Sweep.read(dataset.id.rawValue, reader.transaction, databases)
-            guard records > 0, sweep != nil || !catalogue.level.sweepsDeletedData else { continue }
-            all.append(.init(dataset: dataset.code, percent: sweep.map { Int(min(99, $0.passedRows * 100 / records)) }))
+            guard records > 0, let sweep = try Sweep.read(dataset.id.rawValue, reader.transaction, databases) else {
+                continue
+            }
+            all.append(.init(dataset: dataset.code, percent: Int(min(99, sweep.passedRows * 100 / records))))
         }
         return all
     }
@@ -30,7 +31,6 @@ extension ReadView {
 
     /// The number of the sweep that needs a step. Expired changes need steps too if the log's time alone is too slow.
     func nextSweep() throws(StoreError) -> UInt32? {
-        guard catalogue.level.sweepsDeletedData else { return nil }
         if let sweep = try Sweep.readAll(reader.transaction, databases).first { return sweep.number }
         let aMinuteAgo: LogTime = LogTime(milliseconds: state.time.milliseconds - 60_000)
         var isOverdue: Bool = false

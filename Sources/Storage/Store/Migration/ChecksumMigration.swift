@@ -67,23 +67,3 @@ enum ChecksumMigration {
         return found
     }
 }
-
-extension ReadView {
-    /// Returns the bytes of free space that raising the level needs, and throws the damage that it would meet. Reads
-    /// all rows that it would rewrite.
-    package func bytesNeeded(toRaiseTo level: Level) throws(StoreError) -> Int {
-        guard level.checksEverything, !catalogue.level.checksEverything else { return 0 }
-        let usage: DatasetStatistics = try SummedDatabase.usage.statistics(reader.transaction, databases)
-        try ChecksumMigration.check(usage: usage, reader.transaction, databases)
-        var bytes: Int = 0
-        for database in databases.checked {
-            bytes += try lmdbBorrowing(reader.transaction) { transaction throws(LMDBError) in
-                try transaction.bytes(database.unchecked)
-            }
-        }
-        // Every page is copied, and a full one splits.
-        bytes *= 2
-        for index in catalogue.datasets.flatMap(\.indexes) { bytes += try bytesOfTwin(of: index.id) ?? 0 }
-        return bytes
-    }
-}
