@@ -5,6 +5,8 @@
 source "${here:?}/../Support/cluster.sh"
 # For `python3 -m kho_copy`.
 export PYTHONPATH=${KHO_TESTED_PYTHON:-${here:?}/../../Sources/Clients/Python} PYTHONDONTWRITEBYTECODE=1
+# For the lines of `*.commands`.
+export RELEASED=$here
 commands_running=()
 
 # clock TIME: the clock of all programs that start from now on runs on from this time.
@@ -40,6 +42,17 @@ renew() {
     "$1" cert renew "${files[@]}" >"$scratch/last" 2>&1 || failed "the certificates cannot be issued"
 }
 
+# Fails unless a client is refused with the remedy.
+is_refused() {
+    local said status=0
+    said=$(kho count xa --context owner --timeout 1s 2>&1) || status=$?
+    echo "$status $said"
+    [[ $status != 0 && $said == *'kho cluster upgrade'* ]]
+}
+
+# is_outdated ARCHIVE: whether its release is before the last one, which has the last row in README.md.
+is_outdated() { [[ $(grep '^| [0-9]' "$here/README.md" | sed '$d') == *"| $(basename "$(dirname "$1")") |"* ]]; }
+
 # pages_of_owner FILE: prints the address of the owner's English pages, from the output of `kho start --stewards`.
 pages_of_owner() { grep -om 1 'http://127.0.0.1:7609/[^ ]*' "$1" | sed 's|en/$||; s|$|en|'; }
 
@@ -71,7 +84,7 @@ run() {
 run_one() {
     local code=0
     # The folder of `kho start` of release 0.4.0 is younger than the rest of its data.
-    [[ ${archive:-}:$1 != */7d58b86/data.tar.xz:*/started.jsonl ]] || clock_of "${archive%/*}/small.tar.xz"
+    [[ ${archive:-}:$1 != */7d58b86/data.tar.xz:*/started.jsonl ]] || clock '2026-12-29T20:30+07:00'
     bash -o pipefail -c "$2" </dev/null >"$1" 2>"$1.errors" || code=$?
     echo $code >"$1.status"
 }

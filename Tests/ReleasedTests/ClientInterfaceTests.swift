@@ -2,7 +2,7 @@ import Core
 import Harness
 import Testing
 
-/// The Java and the Python client still have all that they had in a release. They may have more.
+/// The Java and the Python client still have all that they had in the last release. They may have more.
 @Suite struct ClientInterfaceTests {
     private static let clients = ReleasedData.folder + "/../../Sources/Clients"
 
@@ -12,18 +12,13 @@ import Testing
         return result.output
     }
 
-    /// The lines of the releases' interfaces that the client in this file lacks.
+    /// The lines of the last release's interface that the client in this file lacks.
     private func lost(_ language: String, _ client: String) throws -> [Substring] {
         let today = Set(try output("\(ReleasedData.folder)/interfaces/\(language)", client).split(separator: "\n"))
-        // The first release had neither client.
-        let kept: [Substring] = try ReleasedData.releases.dropFirst().flatMap {
-            try Files.text("\(ReleasedData.folder)/\($0)/interface-\(language).txt").split(separator: "\n")
-        }
+        let kept = try Files.text("\(ReleasedData.folder)/\(ReleasedData.last)/interface-\(language).txt")
+            .split(separator: "\n")
         #expect(kept.count > 100)
-        // Groups have more kinds than in release 0.4.0. `Any` lets programs that expect fewer pass their type checks.
-        return kept.filter {
-            !today.contains($0.replacing("returns dict[str | bool | None,", with: "returns dict[Any,"))
-        }
+        return kept.filter { !today.contains($0) }
     }
 
     @Test func javaKeepsItsInterface() throws {

@@ -2,7 +2,7 @@ import Foundation
 import Harness
 import Testing
 
-/// The commands and flags of each release are still there, and nothing more must be given.
+/// The commands and flags of the last release are still there, and nothing more must be given.
 @Suite struct CommandListTests {
     /// A command, as `--experimental-dump-help` describes it.
     private struct Command: Decodable {
@@ -41,9 +41,9 @@ import Testing
         try ["kho", "khod", "kho-http", "kho-bench"].reduce(into: [String: Command]()) { $0[$1] = try today($1) }
     }
 
-    @Test(arguments: ReleasedData.releases) func everyCommandKnowsItsFlags(_ release: String) throws {
+    @Test func everyCommandKnowsItsFlags() throws {
         let programs = try Self.programs.get()
-        let file = try Data(contentsOf: URL(filePath: "\(ReleasedData.folder)/\(release)/commands.json"))
+        let file = try Data(contentsOf: URL(filePath: "\(ReleasedData.folder)/\(ReleasedData.last)/commands.json"))
         let commands = try JSONDecoder().decode([String: [String]].self, from: file)
         #expect(commands.count > 50)
         for (path, arguments) in commands.sorted(by: { $0.key < $1.key }) {
@@ -54,7 +54,8 @@ import Testing
             }
             let known = command.arguments ?? []
             let flags = Set(known.flatMap(\.flags))
-            let missing = arguments.filter { $0.hasPrefix("-") && !flags.contains($0) }
+            // CHANGELOG.md declares that `--key` no longer names a file or columns.
+            let missing = arguments.filter { $0.hasPrefix("-") && !flags.contains($0) && $0 != "--key" }
             #expect(missing.isEmpty, "\(path) does not know \(missing)")
             let demanded = known.filter {
                 !$0.isOptional && $0.kind != "positional" && Set($0.flags).isDisjoint(with: arguments)
@@ -67,23 +68,15 @@ import Testing
         }
     }
 
-    /// `KhoClientOf…` is complete: it names every declaration of the release's public interface that the program of
-    /// an earlier release does not use.
-    @Test(arguments: ReleasedData.releases) func everyDeclarationOfKhoClientIsUsed(_ release: String) throws {
-        func interface(_ release: String) throws -> [Substring] {
-            try Files.text("\(ReleasedData.folder)/\(release)/interface.txt").split(separator: "\n")
-        }
-        let declarations = try interface(release)
+    /// The programs `KhoClientOf…` are complete: together they name every declaration of the last release's interface.
+    @Test func everyDeclarationOfKhoClientIsUsed() throws {
+        let declarations = try Files.text("\(ReleasedData.folder)/\(ReleasedData.last)/interface.txt")
+            .split(separator: "\n")
         #expect(declarations.count > 300)
-        let earlier = Set(try ReleasedData.releases.prefix { $0 != release }.flatMap(interface))
-        let added = declarations.filter { !earlier.contains($0) }
-        guard !added.isEmpty else { return }
-        let tests = URL(filePath: #filePath).deletingLastPathComponent().path
-        let words = Set(
-            try Files.text("\(tests)/Clients/KhoClientOf\(release).swift").split {
-                !$0.isLetter && !$0.isNumber && $0 != "_"
-            })
-        for declaration in added {
+        let folder = URL(filePath: #filePath).deletingLastPathComponent().path + "/Clients"
+        let programs = try Files.names(in: folder).map { try Files.text("\(folder)/\($0)") }
+        let words = Set(programs.flatMap { $0.split { !$0.isLetter && !$0.isNumber && $0 != "_" } })
+        for declaration in declarations {
             // `Module Type.member(label:): text`; what is not called by a name is an operator, an initialiser or a subscript.
             let path = declaration.split(separator: " ")[1].prefix { $0 != "(" && $0 != ":" }
             let name = path.split(separator: ".").last {

@@ -30,36 +30,12 @@ enum Comparison: String {
             }
             return old.flatMap { member -> [String] in
                 if self == .log, member.name == "index" { return [] }
-                // With this format, generated Java clients wrote a number, which was always refused.
-                if self == .among, member.name == "format", member.value == "decimal",
-                    path.contains(".schemas.Change.") || path.contains(".schemas.NewRecord.")
-                {
-                    return []
-                }
                 guard let value = new.first(where: { $0.name == member.name })?.value else {
                     return ["\(path).\(member.name) is missing"]
-                }
-                // `after` takes every key as before, and the longer token of an ordered page.
-                if self == .among, member.name == "maxLength", member.value == .int(507), value == .int(1_364) {
-                    return []
                 }
                 return of(member: member.name).differences(from: member.value, to: value, at: "\(path).\(member.name)")
             }
         case let (.array(old), .array(new)): return elements(old, new, path)
-        // A member of a query's body may come to allow null.
-        case (.string, _)
-        where self == .among && new == [old, "null"] && path.hasSuffix(".type")
-            && (path.contains(".schemas.Question.") || path.contains(".schemas.Keys.")):
-            return []
-        // The pattern left out the words that the service has always taken.
-        case (.string(let old), .string(let new))
-        where self == .among && path.hasSuffix(".File.properties.lists.pattern")
-            && new == old.dropLast(2) + "|comma|semicolon|bar)$":
-            return []
-        // The downloads of a sorted page lost its order.
-        case (.string(let old), .string(let new))
-        where self == .among && old.hasPrefix("/v1/datasets/") && new.hasPrefix(old + "&amp;order="):
-            return []
         case (.null, _) where self == .kinds, (_, .null) where self == .kinds: return []
         default:
             let isKept = self == .kinds ? Self.kind(old) == Self.kind(new) : old == new

@@ -1,55 +1,38 @@
-/// A kept command that ends or answers otherwise than in its release, as CHANGELOG.md declares.
+/// A command of the last release that ends or answers otherwise than it did, as CHANGELOG.md declares.
 ///
 /// An entry replaces an expectation and removes none: the command must have this status and these differences, and no
 /// others. So a status or a difference that is not needed fails too.
 struct DeclaredChange {
-    private static let releases: [String] = [
-        "161b7b3", "f771e61", "7d58b86", "885c3984", "74a621c8", "ef35323e", "edef6791",
-    ]
-
     static let all: [DeclaredChange] =
-        ["gia-tri.csv", "scan.csv"].map {
+        steps("-o csv", "-o csv --exact", "For exact text", in: ["gia-tri.csv", "scan.csv"])
+        + steps("--key ", "--cert-key ", renamedKey, in: ["lost.txt", "successor.csv"])
+        + steps(
+            "--key ", "--backup-key ", renamedKey,
+            in: [
+                "backup.json", "extracted.jsonl", "archive.json", "drill.json", "writes.csv", "moment.jsonl",
+                "archive-restored.json", "archived-logs.txt",
+            ])
+        + steps(
+            "--key ", "--signing-key ", renamedKey,
+            in: ["owner", "consumer", "inactive", "expired", "health", "closed"].map { $0 + "-token.txt" })
+        + [
+            edit("first-hour", "s/^kho start/& --accept-copy/; s/--key /--backup-key /", "Add `--accept-copy`"),
+            edit("stewards", "s/^kho start/& --accept-copy/", "Add `--accept-copy`"),
             DeclaredChange(
-                file: $0, releases: releases, step: ("-o csv", "-o csv --exact"), changelog: "For exact text")
-        } + [
+                file: "extracted.jsonl", step: ("--dataset cho", "--dataset cho --force"),
+                changelog: "with personal data needs `--force`"),
+            DeclaredChange(file: "audit.json", status: "2", changelog: "the period has a gap"),
             DeclaredChange(
-                file: "extracted.jsonl", releases: Array(releases[1...]),
-                step: ("--dataset cho", "--dataset cho --force"), changelog: "with personal data needs `--force`"),
+                file: "shown.json", differences: [".gaps has 1 elements"], changelog: "was read without `person`"),
             DeclaredChange(
-                file: "erase.http", releases: Array(releases[3...5]),
-                step: ("-X DELETE", "-X DELETE -H 'If-None-Match: *'"), changelog: "or to repeat an erasure, add"),
-            DeclaredChange(
-                file: "upload.http", releases: Array(releases[1...5]), step: ("ask 200", "ask 422"),
-                differences: [#".status is string("422")"#], changelog: "An upload with a rejected row answers 422"),
-            DeclaredChange(
-                file: "backup.json", releases: Array(releases[...2]), status: "2",
-                changelog: "a backup is below level 4"),
-            DeclaredChange(
-                file: "audit.json", releases: Array(releases[3...]), status: "2", changelog: "the period has a gap"),
-            DeclaredChange(
-                file: "usage.csv", releases: Array(releases[2...5]), clusters: ["restored"], status: "2",
-                changelog: "the period has a gap"),
-            DeclaredChange(
-                file: "shown.json", releases: Array(releases[2...5]), status: "2",
-                differences: [".complete is bool(false)", ".gaps has 1 elements"],
-                changelog: "was read without `person`"),
-            DeclaredChange(
-                file: "shown.json", releases: ["edef6791"], differences: [".gaps has 1 elements"],
-                changelog: "was read without `person`"),
-            DeclaredChange(
-                file: "log-files.json", releases: ["edef6791"], differences: [".warnings is missing"],
+                file: "log-files.json", differences: [".warnings is missing"],
                 changelog: "a copy's last file without its journal"),
-            DeclaredChange(
-                file: "person.json", releases: Array(releases[2...5]), status: "2",
-                differences: [".complete is bool(false)"], changelog: "personal data is kept"),
         ]
+
+    private static let renamedKey: String = "`--key` no longer names a file"
 
     /// The file of the answer, as in `data.commands`.
     let file: String
-    /// The commits of the releases whose command it is.
-    let releases: [String]
-    /// The clusters on which the command has changed.
-    var clusters: [String] = ["opened", "restored"]
     /// The upgrade step: words of the command, and what replaces them.
     var step: (old: String, new: String)?
     /// The exit status of today; nil if it is still the kept one.
@@ -59,12 +42,24 @@ struct DeclaredChange {
     /// Words of the changelog that declare it.
     let changelog: String
 
-    /// A release's `data.commands` after the upgrade steps.
-    static func upgraded(_ commands: String, of release: String) -> String {
+    private static func steps(_ old: String, _ new: String, _ changelog: String, in files: [String]) -> [Self] {
+        files.map { DeclaredChange(file: $0, step: (old, new), changelog: changelog) }
+    }
+
+    /// A step inside one of the release's scripts, by a command of sed.
+    private static func edit(_ script: String, _ command: String, _ changelog: String) -> DeclaredChange {
+        let old: String = " contents/\(script)"
+        return DeclaredChange(
+            file: script + ".jsonl", step: (old, " sed -i '\(command)'\(old) &&\(old)"), changelog: changelog)
+    }
+
+    /// The last release's commands after the upgrade steps.
+    static func upgraded(_ commands: String) -> String {
         commands.split(separator: "\n", omittingEmptySubsequences: false).map { line in
             let file = line.split(separator: " ").dropFirst(2).first
-            let step = all.first { $0.file[...] == file && $0.releases.contains(release) }?.step
-            return step.map { line.replacing($0.old, with: $0.new) } ?? line
+            return all.filter { $0.file[...] == file }.compactMap(\.step).reduce(String(line)) {
+                $0.replacing($1.old, with: $1.new)
+            }
         }.joined(separator: "\n")
     }
 

@@ -18,6 +18,9 @@ struct ReleasedData: CustomTestStringConvertible, Sendable {
         }
     }()
 
+    /// The release whose commands, interfaces and answers all stay. Of the others only the stored data does.
+    static let last: String = releases.last ?? ""
+
     /// `COMMIT/NAME`
     let name: String
     var testDescription: String { name }
@@ -25,8 +28,8 @@ struct ReleasedData: CustomTestStringConvertible, Sendable {
     var release: String { String(name.prefix { $0 != "/" }) }
 
     static let all: [ReleasedData] = releases.flatMap { release in
-        Files.names(in: "\(folder)/\(release)").filter { $0.hasSuffix(".tar.xz") }
-            .map { ReleasedData(name: "\(release)/\($0.dropLast(".tar.xz".count))") }
+        Files.names(in: "\(folder)/\(release)").filter { $0.hasSuffix(".commands") }
+            .map { ReleasedData(name: "\(release)/\($0.dropLast(".commands".count))") }
     }
 
     /// A command that the release was given, a line of `NAME.commands`.

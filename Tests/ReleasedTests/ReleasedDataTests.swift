@@ -8,7 +8,7 @@ import Testing
     @Test func thereIsDataOfEachRelease() {
         #expect(!ReleasedData.releases.isEmpty)
         let kept = Files.names(in: ReleasedData.folder).filter {
-            Files.exists("\(ReleasedData.folder)/\($0)/commands.json")
+            Files.exists("\(ReleasedData.folder)/\($0)/data.tar.xz")
         }
         #expect(Set(kept) == Set(ReleasedData.releases), "README.md has a row for each folder")
         for release in ReleasedData.releases {
@@ -17,36 +17,35 @@ import Testing
     }
 
     @Test func aDeclaredChangeNamesAKeptCommandAndIsInTheChangelog() throws {
+        let (both, opened) = try ReleasedData(name: ReleasedData.last + "/data").commands()
+        let changelog = try Files.text(ReleasedData.folder + "/../../CHANGELOG.md").replacing(/\s+/, with: " ")
         for change in DeclaredChange.all {
-            let changelog = try Files.text(ReleasedData.folder + "/../../CHANGELOG.md")
-            #expect(changelog.replacing(/\s+/, with: " ").contains(change.changelog), "\(change)")
+            #expect(changelog.contains(change.changelog), "\(change)")
             let changes = change.step != nil || change.status != nil || !change.differences.isEmpty
             #expect(!change.changelog.isEmpty && changes, "\(change)")
-            for release in change.releases {
-                let commands = try ReleasedData.all.filter { $0.release == release }.map { try $0.commands() }
-                #expect(commands.flatMap { $0.both + $0.opened }.count { $0.file == change.file } == 1, "\(change)")
-            }
+            #expect((both + opened).count { $0.file == change.file } == 1, "\(change)")
         }
     }
 
     @Test func aDeclaredChangeExplainsOnlyItsOwnDifferences() {
-        let change = DeclaredChange(file: "a.json", releases: [], differences: [".ok is bool(false)"], changelog: "")
+        let change = DeclaredChange(file: "a.json", differences: [".ok is bool(false)"], changelog: "")
         let (declared, other) = (".ok is bool(false), not bool(true)", ".lines has 1 elements, not 2")
         #expect(change.explains([declared]))
         for found in [[], [other], [declared, other]] { #expect(!change.explains(found)) }
     }
 
-    /// Nodes start on the directories that a release's killed nodes left, then a new cluster begins with its backup.
-    /// Both are given the commands that the release was given.
+    /// Nodes start on the directories that a release's killed nodes left, then new clusters begin with its archive and
+    /// with its backup. Each is upgraded if it must be, and given the commands that the release was given.
     @Test(
         .enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(10)),
         arguments: ReleasedData.all)
-    func nodesAndBackupOpenWholeAndAnswerAsTheReleaseDid(_ data: ReleasedData) throws {
+    func nodesBackupAndArchiveOpenWholeAndAnswerAsTheReleaseDid(_ data: ReleasedData) throws {
         let scratch = try TemporaryFolder(prefix: "kho-released")
         defer { scratch.remove() }
         let path = "\(ReleasedData.folder)/\(data.name)"
         let upgraded = scratch.path + "/upgraded.commands"
-        try Files.write(DeclaredChange.upgraded(try Files.text(path + ".commands"), of: data.release), to: upgraded)
+        let (kept, isLast) = (try Files.text(path + ".commands"), data.release == ReleasedData.last)
+        try Files.write(isLast ? DeclaredChange.upgraded(kept) : kept, to: upgraded)
         let result = try ChildProcess.run(
             ReleasedData.folder + "/replay",
             [try BuiltPrograms.folder, path + ".tar.xz", upgraded, scratch.path],
@@ -55,11 +54,11 @@ import Testing
 
         let (both, opened) = try data.commands()
         #expect(!both.isEmpty)
-        for (folder, commands) in [("opened", both + opened), ("restored", both)] {
-            for command in commands where !Self.corrected.contains(command.words) {
-                let change = DeclaredChange.all.first {
-                    $0.file == command.file && $0.releases.contains(data.release) && $0.clusters.contains(folder)
-                }
+        let archived = both.filter { Files.exists("\(scratch.path)/archived/\($0.file)") }
+        #expect(archived.isEmpty != Files.exists(scratch.path + "/data/archive"))
+        for (folder, commands) in [("opened", both + opened), ("restored", both), ("archived", archived)] {
+            for command in commands {
+                let change = DeclaredChange.all.first { isLast && $0.file == command.file }
                 do { try compare(command, folder, in: scratch.path, declared: change) } catch {
                     Issue.record("\(folder): \(command.words)\n\(error)")
                 }
@@ -69,7 +68,7 @@ import Testing
     }
 
     @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
-    func level4ReplacesTheFoldedIndexesOfARelease() throws { try run("twins") }
+    func anUpgradeThatIsKilledAtAnyStepEndsWholeAlsoOnAMemberThatReturns() throws { try run("killed") }
 
     @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
     func level8CorrectsTheKeysOfARelease() throws { try run("keys") }
@@ -78,9 +77,6 @@ import Testing
     @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
     func theArchiveAndTheBackupsOfAReleasePassTheGate() throws { try run("gate") }
 
-    @Test(.enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)))
-    func aClerksWorkbookOfAReleaseIsTakenWithItsWarning() throws { try run("clerk") }
-
     private func run(_ script: String) throws {
         let scratch = try TemporaryFolder(prefix: "kho-released")
         defer { scratch.remove() }
@@ -88,13 +84,6 @@ import Testing
             "\(ReleasedData.folder)/\(script)", [try BuiltPrograms.folder, scratch.path], timeoutMilliseconds: 240_000)
         #expect(result.status == 0, "\(result.output.suffix(4_000))\(result.errors.suffix(2_000))")
     }
-
-    /// Wrong results that later releases have corrected. The first said nothing of the field that the file deletes with
-    /// its values; now a node is asked, and refuses the file. The others refused an order that is now sorted.
-    private static let corrected: Set<String> = [
-        "kho apply -f contents/catalogue.yaml --dry-run -o json", "kho scan giay-phep --order con_han --context owner",
-        "contents/ask 400 owner '/v1/datasets/giay-phep/records?order=con_han'",
-    ]
 
     private func compare(
         _ command: ReleasedData.Command, _ folder: String, in scratch: String, declared change: DeclaredChange?
