@@ -117,7 +117,7 @@ let product: [Target] = [
     module(
         "Sources/Tool/Authority",
         uses: ["Console", "Localization", "Backup", "AdminWire", "Cryptography", "Core"], settings: unoptimized),
-    module("Sources/Tool/LocalCluster", uses: ["Core"], settings: unoptimized),
+    module("Sources/Tool/LocalCluster", uses: ["Core", "CSpawn"], settings: unoptimized),
     module(
         "Sources/Tool/Console",
         uses: [
@@ -153,7 +153,7 @@ let product: [Target] = [
     module("Sources/Formats/Localization", uses: ["Core", "Resources"]),
     module(
         "Sources/Formats/Tabular",
-        uses: ["Wire", "Records", "Compression", "Cryptography", "JSON", "Core", "CXLSConverter", "CExpat"]),
+        uses: ["Wire", "Records", "Compression", "Cryptography", "JSON", "Core", "CXLSConverter", "CExpat", "CSpawn"]),
 
     // Server: a node and its services.
     program("Sources/Server/khod", uses: ["Node", "NodeFiles", "Configuration", "Core", arguments]),
@@ -177,7 +177,7 @@ let product: [Target] = [
         uses: [
             "Peers", "Admission", "Replay", "Replica", "Archive", "Backup", "Disclosures", "SegmentLog", "Store",
             "AdminWire", "Wire", "Transport", "Access", "Catalogue", "Records", "Volumes", "Configuration",
-            "Cryptography", "Compression", "JSON", "Core", "CKhoPlatform", log, nio,
+            "Cryptography", "Compression", "JSON", "Core", "CKhoPlatform", "CStatx", log, nio,
         ], settings: unoptimizedInTests),
     module(
         "Sources/Server/QueryService",
@@ -232,7 +232,7 @@ let product: [Target] = [
     module("Sources/Protocol/Transport", uses: ["Core", nio, tls]),
 
     // Model: records, the catalogue and rights.
-    module("Sources/Model/Tokens", uses: ["Catalogue", "Records", "Cryptography", "Core"]),
+    module("Sources/Model/Tokens", uses: ["Catalogue", "Records", "Cryptography", "JSON", "Core"]),
     module("Sources/Model/Access", uses: ["Catalogue", "Records", "Core"]),
     module("Sources/Model/Catalogue", uses: ["Records", "Core"]),
     module("Sources/Model/Records", uses: ["Core"]),
@@ -250,6 +250,7 @@ let product: [Target] = [
     cModule("Sources/Base/CXLSConverter", exclude: ["convert.py"]),
     cModule("Sources/Base/CKhoPlatform"),
     systemLibrary("Sources/Base/CEpoll"),
+    systemLibrary("Sources/Base/CSpawn"),
     systemLibrary("Sources/Base/CStatx"),
     systemLibrary("Sources/Base/CLMDB", pkgConfig: "lmdb", apt: "liblmdb-dev"),
     systemLibrary("Sources/Base/COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),

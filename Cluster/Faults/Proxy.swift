@@ -119,17 +119,15 @@ enum Sockets {
 
     /// A connection whose descriptor does not block, and the port at its other end; nil if none waits.
     static func accept(_ listener: Int32) -> (Int32, port: Int)? {
-        ChildProcess.inheritance.withLock { _ in
-            var address = sockaddr_in()
-            var length = socklen_t(MemoryLayout<sockaddr_in>.size)
-            let descriptor = withUnsafeMutablePointer(to: &address) {
-                $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { Glibc.accept(listener, $0, &length) }
-            }
-            guard descriptor >= 0 else { return nil }
-            setFlags(descriptor)
-            noDelay(descriptor)
-            return (descriptor, Int(UInt16(bigEndian: address.sin_port)))
+        var address = sockaddr_in()
+        var length = socklen_t(MemoryLayout<sockaddr_in>.size)
+        let descriptor = withUnsafeMutablePointer(to: &address) {
+            $0.withMemoryRebound(to: sockaddr.self, capacity: 1) { Glibc.accept(listener, $0, &length) }
         }
+        guard descriptor >= 0 else { return nil }
+        setFlags(descriptor)
+        noDelay(descriptor)
+        return (descriptor, Int(UInt16(bigEndian: address.sin_port)))
     }
 
     static func setFlags(_ descriptor: Int32) {

@@ -285,7 +285,7 @@ extension ProcessTests {
         try Files.write(String(repeating: "x", count: 1 << 20), to: near + "/outbox/n1-1.kho")
         // Every descendant inherits the pipe, which is closed when the last one has ended.
         var ends: [Int32] = [0, 0]
-        try #require(ChildProcess.inheritance.withLock { _ in pipe(&ends) } == 0)
+        try #require(pipe(&ends) == 0)
         defer { close(ends[0]) }
         let sender: ChildProcess = try .init(
             Self.transport, words,

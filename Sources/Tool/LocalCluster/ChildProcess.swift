@@ -1,6 +1,6 @@
+import CSpawn
 import Core
 import Glibc
-import Synchronization
 
 /// What goes wrong with a child process.
 package enum ProcessError: Error, CustomStringConvertible {
@@ -23,8 +23,6 @@ package enum ProcessError: Error, CustomStringConvertible {
 package final class ChildProcess {
     package let pid: pid_t
     package let command: String
-    /// Held while a process is started: who gets a descriptor and marks it as not to be inherited in two calls holds it meanwhile.
-    package static let inheritance = Mutex(())
     /// The wait status once it has ended.
     private var ended: Int32?
 
@@ -32,7 +30,8 @@ package final class ChildProcess {
     /// /dev/null. The child dies with a SIGTERM of its own group only if it is signalled; it does not outlive `stop`.
     ///
     /// - Parameters:
-    ///   - descriptors: of this process, and the numbers under which the child has them, in this order.
+    ///   - descriptors: of this process, and the numbers under which the child has them, in this order. Those
+    ///     above 2 must follow without a gap.
     ///   - hasOwnSession: whether it is parted from the terminal.
     ///   - isAttached: whether it runs as if the user had typed it. It is found by `PATH`, and shares this process's
     ///     environment, process group and all descriptors that `descriptors` does not replace.
@@ -42,34 +41,18 @@ package final class ChildProcess {
         isAttached: Bool = false
     ) throws(ProcessError) {
         command = ([program] + arguments).joined(separator: " ")
-        var actions = posix_spawn_file_actions_t()
-        posix_spawn_file_actions_init(&actions)
-        defer { posix_spawn_file_actions_destroy(&actions) }
-        func open(_ number: Int32, _ path: String?, _ flags: Int32) {
-            guard !isAttached, !descriptors.contains(where: { $0.child == number }) else { return }
-            posix_spawn_file_actions_addopen(&actions, number, path ?? "/dev/null", flags, 0o644)
+        var files: [Int32] = []
+        defer { for file in files { close(file) } }
+        var passed: [kho_descriptor] = []
+        for (number, path) in zip(Int32(0)..., [nil, output, errors])
+        where !isAttached && !descriptors.contains(where: { $0.child == number }) {
+            let flags = number == 0 ? O_RDONLY : O_WRONLY | O_CREAT | O_APPEND
+            let file = open(path ?? "/dev/null", flags | O_CLOEXEC, 0o644)
+            guard file >= 0 else { throw .cannotStart(program, errno: errno) }
+            files.append(file)
+            passed.append(kho_descriptor(own: file, child: number))
         }
-        open(0, nil, O_RDONLY)
-        open(1, output, O_WRONLY | O_CREAT | O_APPEND)
-        if let errors, errors == output {
-            posix_spawn_file_actions_adddup2(&actions, 1, 2)
-        } else {
-            open(2, errors, O_WRONLY | O_CREAT | O_APPEND)
-        }
-        for (own, child) in descriptors { posix_spawn_file_actions_adddup2(&actions, own, child) }
-        var attributes = posix_spawnattr_t()
-        posix_spawnattr_init(&attributes)
-        defer { posix_spawnattr_destroy(&attributes) }
-        // The threads of Swift's pool block signals.
-        var none = sigset_t()
-        sigemptyset(&none)
-        posix_spawnattr_setsigmask(&attributes, &none)
-        posix_spawnattr_setpgroup(&attributes, 0)
-        // POSIX_SPAWN_SETSID, which Glibc does not export.
-        let setSession: Int32 = 0x80
-        // With a group of its own, a Ctrl-C at the terminal is the parent's to handle.
-        let group: Int32 = isAttached ? 0 : hasOwnSession ? setSession : POSIX_SPAWN_SETPGROUP
-        posix_spawnattr_setflags(&attributes, Int16(group | POSIX_SPAWN_SETSIGMASK))
+        passed += descriptors.map { kho_descriptor(own: $0.own, child: $0.child) }
 
         var variables: [String: String] = environment
         var inherited: [String] = []
@@ -87,21 +70,10 @@ package final class ChildProcess {
         let argv = ([program] + arguments).map { strdup($0) } + [nil]
         let envp = (given + inherited).map { strdup($0) } + [nil]
         defer { (argv + envp).forEach { free($0) } }
-        var pid: pid_t = 0
-        let code: Int32 = Self.inheritance.withLock { _ in
-            if isAttached { return posix_spawnp(&pid, program, &actions, &attributes, argv, envp) }
-            Self.keepDescriptors()
-            return posix_spawn(&pid, program, &actions, &attributes, argv, envp)
-        }
-        guard code == 0 else { throw .cannotStart(program, errno: code) }
-        self.pid = pid
-    }
-
-    /// Sockets of event loops are not marked as closed on exec: inherited, they would stay open as long as the child runs.
-    private static func keepDescriptors() {
-        for name in Files.names(in: "/proc/self/fd") {
-            if let descriptor = Int32(name), descriptor > 2 { _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC) }
-        }
+        let mode = isAttached ? KHO_SPAWN_ATTACHED : hasOwnSession ? KHO_SPAWN_OWN_SESSION : KHO_SPAWN_OWN_GROUP
+        let child = kho_spawn(argv, envp, passed, passed.count, mode)
+        guard child > 0 else { throw .cannotStart(program, errno: -child) }
+        pid = child
     }
 
     /// Whether it still runs. Collects its status if not.

@@ -1,3 +1,4 @@
+import CSpawn
 import CXLSConverter
 import Core
 import Glibc
@@ -63,7 +64,11 @@ package struct XLSConverter {
         let limits = [memoryBytesMax, outputBytesMax, secondsMax].map { String($0) }
         let arguments = ([python, "-I", "-B", "-c", script] + limits).map { strdup($0) }
         defer { for argument in arguments { free(argument) } }
-        let child = kho_spawn_filter(arguments + [nil], input, output)
+        let errors = open("/dev/null", O_WRONLY | O_CLOEXEC)
+        guard errors >= 0 else { return FileRefusal(FileError(operation: "open", path: "/dev/null", code: errno)) }
+        defer { close(errors) }
+        let descriptors = zip([input, output, errors], 0...).map { kho_descriptor(own: $0, child: $1) }
+        let child = kho_spawn(arguments + [nil], [nil], descriptors, descriptors.count, KHO_SPAWN_SAME_GROUP)
         guard child != -ENOENT else { return Self.noLibrary }
         guard child > 0 else { return FileRefusal(FileError(operation: "open", path: python, code: -child)) }
         // The statuses are those of convert.py.
