@@ -36,3 +36,13 @@ static inline bool kho_stamp_of(int descriptor, const char *path, kho_stamp *sta
     *stamp = (kho_stamp){device, status.stx_ino, (long)status.stx_size};
     return true;
 }
+
+/// Gives a file's birth time in nanoseconds, or its inode on a file system without it. Returns false if the call fails.
+static inline bool kho_birth_of(const char *path, unsigned long *birth) {
+    const int working_directory = -100;  // AT_FDCWD
+    struct statx status;
+    if (syscall(SYS_statx, working_directory, path, 0, STATX_BTIME | STATX_INO, &status) != 0) return false;
+    unsigned long nanoseconds = (unsigned long)status.stx_btime.tv_sec * 1000000000 + status.stx_btime.tv_nsec;
+    *birth = status.stx_mask & STATX_BTIME ? nanoseconds : status.stx_ino;
+    return true;
+}

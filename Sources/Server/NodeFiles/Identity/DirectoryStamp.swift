@@ -1,3 +1,4 @@
+import CStatx
 import Core
 import Glibc
 
@@ -29,19 +30,7 @@ package struct DirectoryStamp: Sendable {
 
     /// The birth time in nanoseconds, or the inode on a file system without it. Inodes are soon used again.
     private static func birth(of path: String) -> UInt64? {
-        // Swift's Glibc does not declare statx(2). Its result has the same layout on all architectures.
-        typealias Statx = @convention(c) (Int32, UnsafePointer<CChar>, Int32, UInt32, UnsafeMutableRawPointer) -> Int32
-        let (birthMask, secondsOffset, nanosecondsOffset): (UInt32, Int, Int) = (0x800, 80, 88)
-        let result = UnsafeMutableRawPointer.allocate(byteCount: 256, alignment: 8)
-        defer { result.deallocate() }
-        if let statx = dlsym(nil, "statx"),
-            unsafeBitCast(statx, to: Statx.self)(AT_FDCWD, path, 0, birthMask, result) == 0,
-            result.load(as: UInt32.self) & birthMask != 0
-        {
-            return result.load(fromByteOffset: secondsOffset, as: UInt64.self) &* 1_000_000_000
-                &+ UInt64(result.load(fromByteOffset: nanosecondsOffset, as: UInt32.self))
-        }
-        var status = stat()
-        return stat(path, &status) == 0 ? UInt64(status.st_ino) : nil
+        var birth: UInt = 0
+        return kho_birth_of(path, &birth) ? UInt64(birth) : nil
     }
 }
