@@ -1,13 +1,15 @@
 import Core
 
 /// Reads JSON (RFC 8259), and nothing but JSON: no comments, no trailing commas, no member twice, no number that a whole number of 64 bits
-/// or a double cannot take, at most `Document.depth` levels.
+/// or a double cannot take, at most `levelsMax` levels.
 package struct JSONReader {
     /// Gives numbers that are not whole, or need more than 64 bits, as the text that was written, so that they keep all their
     /// digits.
     package var keepsFractionsAsText = false
     /// The most values that are read, objects and arrays among them. A value of one byte takes some 50 in memory.
     package var valuesMax = Int.max
+    /// The most levels of arrays and objects. The default leaves a level of `Document.depth` for the innermost values.
+    package var levelsMax: Int = Document.depth - 1
     /// Values so far; one more than `valuesMax` if there were too many.
     package private(set) var values = 0
     private let bytes: [UInt8]
@@ -32,7 +34,7 @@ package struct JSONReader {
     package mutating func whole() throws(InputError) -> Document {
         position = UnicodeForm.utf8.markBytes(in: bytes)
         skipSpace()
-        let value = try value(depth: Document.depth)
+        let value = try value(depth: levelsMax)
         skipSpace()
         guard position == bytes.count else { throw error("expected the end of the text") }
         return value
@@ -51,7 +53,7 @@ package struct JSONReader {
             guard position < bytes.count else { return values }
             let start = position
             guard current == UInt8(ascii: "[") else {
-                values.append((currentLine(), try value(depth: Document.depth)))
+                values.append((currentLine(), try value(depth: levelsMax)))
                 continue
             }
             position += 1
@@ -63,7 +65,7 @@ package struct JSONReader {
             repeat {
                 skipSpace()
                 let line = currentLine()
-                values.append((line, try value(depth: Document.depth - 1)))
+                values.append((line, try value(depth: levelsMax - 1)))
             } while try goesOn(UInt8(ascii: "]"), "the list", start)
         }
     }
@@ -113,7 +115,7 @@ package struct JSONReader {
     }
 
     private mutating func object(depth: Int) throws(InputError) -> Document {
-        guard depth > 1 else { throw error("nested too deeply") }
+        guard depth > 0 else { throw error("nested too deeply") }
         let start = position
         position += 1
         var members: [Document.Member] = []
@@ -141,7 +143,7 @@ package struct JSONReader {
     }
 
     private mutating func array(depth: Int) throws(InputError) -> Document {
-        guard depth > 1 else { throw error("nested too deeply") }
+        guard depth > 0 else { throw error("nested too deeply") }
         let start = position
         position += 1
         var values: [Document] = []

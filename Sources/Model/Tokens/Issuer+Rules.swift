@@ -36,8 +36,7 @@ extension Issuer {
     }
 
     /// A token's claims, with the nested ones that this issuer names.
-    func claims(of token: SignedToken, at level: Level) -> ClaimSet {
-        guard level.knowsClaimForms else { return token.claims }
+    func claims(of token: SignedToken) -> ClaimSet {
         var claims = token.claims
         var names = requiredClaims.map(\.claim) + [endUserClaim, purposeClaim, caseClaim].compactMap { $0 }
         if case let .claim(name) = consumer { names.append(name) }
@@ -46,8 +45,8 @@ extension Issuer {
     }
 
     /// Rule 4: the claims that have none of their required values.
-    func unmet(by claims: ClaimSet, at level: Level) -> [(claim: String, values: [String])] {
-        requiredClaims.filter { claim, values in !values.contains { claims.meets(claim, $0, at: level) } }
+    func unmet(by claims: ClaimSet) -> [(claim: String, values: [String])] {
+        requiredClaims.filter { claim, values in !values.contains { claims.meets(claim, $0) } }
     }
 
     /// Rule 4: the claim that marks a sandbox key's token, unless this issuer accepts those.
@@ -71,8 +70,8 @@ extension Issuer {
 
 extension ClaimSet {
     /// Whether a claim has a value that `require` lists for it.
-    func meets(_ claim: String, _ value: String, at level: Level) -> Bool {
-        holds(claim, value) || level.knowsClaimForms && claim == "scope" && has(claim, word: value)
+    func meets(_ claim: String, _ value: String) -> Bool {
+        holds(claim, value) || claim == "scope" && has(claim, word: value)
     }
 }
 

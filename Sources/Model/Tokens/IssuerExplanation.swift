@@ -85,9 +85,9 @@ struct IssuerExplanation {
                 .require, "it is the token of a sandbox key: \(claim) is SANDBOX",
                 "use the application's production key; a cluster for trials may list SANDBOX in \"require\"")
         }
-        let unmet = issuer.unmet(by: claims, at: catalogue.level)
+        let unmet = issuer.unmet(by: claims)
         guard !unmet.isEmpty else {
-            let met = issuer.require.filter { claims.meets($0.claim, $0.value, at: catalogue.level) }
+            let met = issuer.require.filter { claims.meets($0.claim, $0.value) }
             return .passed(.require, met.map { "\($0.claim) has \(quoted($0.value))" }.joined(separator: "; "))
         }
         func any(_ values: [String]) -> String { values.map(quoted).joined(separator: " / ") }

@@ -1,6 +1,7 @@
 import Catalogue
 import Core
 import Cryptography
+import JSON
 
 /// A token taken apart (RFC 7515, 7.1: header, claims and signature with points between them). Nothing of it is trusted
 /// yet.
@@ -23,7 +24,7 @@ package struct SignedToken: Sendable {
         case tooLong(bytes: Int)
         case parts(Int)
         case base64(Part)
-        case json(Part, ClaimsFault)
+        case json(Part, InputError)
         /// The header has `crit`: a verifier that does not know what it names must refuse the token (RFC 7515, 4.1.11).
         case critical
     }
@@ -42,7 +43,7 @@ package struct SignedToken: Sendable {
         }
         func members(_ name: Part, _ range: Range<Int>) throws(Fault) -> ClaimSet {
             let bytes = try part(name, range)
-            do throws(ClaimsFault) { return try ClaimsReader.read(bytes) } catch { throw .json(name, error) }
+            do throws(InputError) { return try ClaimSet(bytes) } catch { throw .json(name, error) }
         }
         signature = try part(.signature, last + 1..<token.count)
         header = try members(.header, 0..<first)

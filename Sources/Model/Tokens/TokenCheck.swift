@@ -1,6 +1,7 @@
 import Catalogue
 import Core
 import Cryptography
+import JSON
 import Records
 
 /// Explains to an administrator what each rule makes of a token. Unlike `TokenVerifier` it continues after a refusal,
@@ -45,7 +46,7 @@ package struct TokenCheck: Equatable, Sendable {
             return
         }
         let explanation = IssuerExplanation(
-            issuer: issuer, catalogue: catalogue, claims: issuer.claims(of: parts, at: catalogue.level),
+            issuer: issuer, catalogue: catalogue, claims: issuer.claims(of: parts),
             milliseconds: milliseconds)
         var keys = IssuerKeys()
         let signer = keys.signer(
@@ -78,22 +79,12 @@ package struct TokenCheck: Equatable, Sendable {
         case let .base64(part): .refused(.form, "its \(part.rawValue) is not base64", alone)
         case let .json(part, fault):
             .refused(
-                .form, "its \(part.rawValue) cannot be read: \(words(fault))",
+                .form, "its \(part.rawValue) cannot be read: \(fault.message)",
                 "the issuer makes tokens that no receiver should take; look for a newer version of it")
         case .critical:
             .refused(
                 .form, "its header has \"crit\": conditions that this cluster does not know",
                 "have the issuer leave out the extension that \"crit\" names")
-        }
-    }
-
-    private static func words(_ fault: ClaimsFault) -> String {
-        switch fault.kind {
-        case .notUTF8: "it is not UTF-8"
-        case .syntax: "it is no JSON from byte \(fault.at + 1) on"
-        case .tooDeep: "it has more than \(Limits.tokenDepth) levels"
-        case .duplicateName: "an object that ends at byte \(fault.at) has one name twice"
-        case .notAnObject: "it is no JSON object"
         }
     }
 }

@@ -60,7 +60,7 @@ package struct TokenVerifier {
             keys.signer(
                 of: parts.signature, digest: parts.digest(of: token, by: hash), issuer: issuer, at: milliseconds) != nil
         else { return ("no valid key of the issuer has signed the token", nil) }
-        let claims = issuer.claims(of: parts, at: catalogue.level)
+        let claims = issuer.claims(of: parts)
         let named =
             switch issuer.consumer {
             case .claim(let name): claims.text(name).flatMap { catalogue.principal(issuer: issuer.id, identity: $0) }
@@ -73,7 +73,7 @@ package struct TokenVerifier {
             cause = "the token lasts longer than its issuer allows"
         case (.time, _): cause = "the token is not valid yet"
         case (.require, _):
-            let unmet = issuer.unmet(by: claims, at: catalogue.level).first?.claim
+            let unmet = issuer.unmet(by: claims).first?.claim
             cause = unmet.map { "the token lacks the required value of \($0)" } ?? "the token is of a sandbox key"
         default: cause = named?.active == false ? "the token's consumer is deactivated" : "the token names no consumer"
         }
@@ -136,12 +136,12 @@ package struct TokenVerifier {
         _ catalogue: Catalogue, _ milliseconds: Int64, _ grace: Int64
     ) throws(TokenRefusal) -> VerifiedToken {
         func refused(_ rule: TokenRule) -> TokenRefusal { TokenRefusal(issuer: issuer.id, rule: rule) }
-        let claims = issuer.claims(of: parts, at: catalogue.level)
+        let claims = issuer.claims(of: parts)
         guard issuer.fault(ofGateway: gateway, in: catalogue) == nil else { throw refused(.issuer) }
         guard case let .success(end) = issuer.end(of: claims, at: milliseconds, grace: grace) else {
             throw refused(.time)
         }
-        guard issuer.unmet(by: claims, at: catalogue.level).isEmpty, issuer.refusedSandbox(claims) == nil else {
+        guard issuer.unmet(by: claims).isEmpty, issuer.refusedSandbox(claims) == nil else {
             throw refused(.require)
         }
         let signed = digest ?? parts.digest(of: token, by: hash)

@@ -1,6 +1,5 @@
 import Core
 @testable import Gate
-import JSON
 import Records
 @testable import Tokens
 import Wire
@@ -23,7 +22,7 @@ let tokenTargets = [
             let place = Array(bytes[12...].prefix(Limits.recordKeyBytes))
             let token = PageToken(
                 use: bytes[8] % 2 == 0 ? .scan : .count, principal: PrincipalID(UInt32(bytes[9])), dataset: DatasetID(UInt32(bytes[10])),
-                rights: bytes[8] & 2 == 0 ? .policy(LogIndex(number)) : .plan(number), position: bytes[11] % 2 == 0 ? .at(place) : .after(place))
+                rights: number, position: bytes[11] % 2 == 0 ? .at(place) : .after(place))
             var sealed = token.sealed(key: key, selection: Selection(), fields: nil, arrangement: order)
             guard read(sealed, by: bytes[9], of: bytes[10]) == token else { throw FuzzFinding(what: "a token is read as another") }
             guard read(sealed, Selection(prefix: [1]), by: bytes[9], of: bytes[10]) == nil else { throw FuzzFinding(what: "another selection's") }
@@ -47,28 +46,15 @@ let tokenTargets = [
             let claims = Base64.encode(Array(#"{"iss": "a", "exp": "1798762500", "aud": ["kho", 1, {"b": null}]}"#.utf8))
             return ["e30.\(claims).AAAA", "eyJhbGciOiJub25lIn0.e30.", "..", "a.b.c.d.e"].map { Array($0.utf8) }
         }),
-    // Their claims, which must be what every other reader of JSON finds: a token that two readers understand differently is a forged one.
+    // Their claims, without the base64 around them.
     FuzzTarget(
         name: "claims",
         run: { bytes in
-            guard let claims = try? ClaimsReader.read(bytes) else { return }
-            var reader = JSONReader(bytes, file: "claims")
-            reader.keepsFractionsAsText = true
-            guard let members = try? reader.whole().members else { throw FuzzFinding(what: "claims that are no JSON") }
-            guard members.count == claims.members.count else { throw FuzzFinding(what: "\(members.count) members are read as \(claims.members.count)") }
-            for member in members {
-                let text: String? =
-                    switch member.value {
-                    case let .string(text): text
-                    case let .int(number): "\(number)"
-                    case let .bool(value): "\(value)"
-                    case .null, .double, .array, .object: nil
-                    }
-                // Of the numbers only −0 has another text.
-                guard claims.has(member.name), text == claims.text(member.name) || claims.text(member.name) == "-0" else {
-                    throw FuzzFinding(what: "\(member.name) is read as \(claims.text(member.name) ?? "nothing")")
-                }
-            }
+            guard var claims = try? ClaimSet(bytes) else { return }
+            let members = claims.members
+            claims.lift("realm.roles")
+            guard claims.members.starts(with: members) else { throw FuzzFinding(what: "lifting changes a claim") }
+            for member in members { _ = claims.seconds(member.name) }
         },
         seeds: {
             [

@@ -46,7 +46,7 @@ import Testing
     @Test func anIdentityInOtherLettersIsNobody() throws {
         let world = try World()
         let issuer = try #require(world.catalogue.issuer(code: "lgsp"))
-        let claims = try ClaimsReader.read(
+        let claims = try ClaimSet(
             Array(#"{"http://wso2.org/claims/applicationUUId":"3F0C2C52-9A4E-4D0B-8F6E-0D5A3C1B7E21"}"#.utf8))
         #expect(issuer.identity(in: claims, world.catalogue) == nil)
     }
