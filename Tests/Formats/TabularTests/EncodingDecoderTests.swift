@@ -38,7 +38,7 @@ import Testing
         #expect(text == Array(Self.table.utf8))
     }
 
-    @Test(arguments: [table, "\r\n" + table, "Đ\n" + table, "A,An\n", #"{"ma":"A"}"#], [false, true])
+    @Test(arguments: [table, "\r\n" + table, "Đề tài\n" + table, "A,An\n", #"{"ma":"A"}"#], [false, true])
     func utf16WithoutAMarkNeedsItsEncoding(_ text: String, bigEndian: Bool) throws {
         let bytes = Samples.utf16(text, bigEndian: bigEndian)
         #expect(try Samples.decoded(bytes, bigEndian ? .utf16BigEndian : .utf16LittleEndian) == Array(text.utf8))

@@ -23,7 +23,6 @@ import Testing
         #expect(
             Self.secret.version(of: key, values, fields: fields).text == "vf66c36a96e9c28b40849302a7884ecfde0913cec6f3d"
         )
-        #expect(Self.secret.wholeRowVersion(of: key, values).text == "vf66c36a92e7eba2528fc0b41")
         let column = VersionColumn(dataset: "ho", key: Self.secret, index: LogIndex(9), fields: fields)
         #expect(column.heading == "Phiên bản (kho:ho:d38b:9:62)" && VersionColumn(heading: column.heading) == column)
         #expect(VersionColumn(heading: "Phiên bản (kho:ho:d38b:9)").map { $0.fields == nil } == true)

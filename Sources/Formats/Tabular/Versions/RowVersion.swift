@@ -5,7 +5,7 @@ import Core
 package struct RowVersion: Equatable, Sendable {
     /// Of the key alone. It tells a row that was copied for a new record from one whose record has gone.
     package let key: UInt32
-    /// Those of the cells, by ascending field number. A workbook of 0.7.0 has one of 8 bytes, for the whole row.
+    /// Those of the cells, by ascending field number.
     package let digests: [UInt8]
 
     /// As a cell has it.

@@ -10,9 +10,9 @@ package struct VersionColumn: Equatable, Sendable {
     package let keyTag: String
     /// The log index at which the download began; 0 unless the reader sees every record whole.
     package let index: LogIndex
-    /// The fields whose cells have digests; nil in a workbook of 0.7.0. The heading has a hexadecimal digit for every
-    /// four field numbers, from 0 on, with the lowest bit first: `e1` stands for the fields 1 to 4. 0.7.0 takes such a
-    /// heading for an unknown field.
+    /// The fields whose cells have digests; nil if the heading lists none, so that its versions cannot be compared. The
+    /// heading has a hexadecimal digit for every four field numbers, from 0 on, with the lowest bit first: `e1` stands
+    /// for the fields 1 to 4.
     package private(set) var fields: FieldMask?
 
     private static let mark: String = "kho"

@@ -26,13 +26,6 @@ package struct VersionKey: Equatable, Sendable {
         return RowVersion(key: digest(of: key), digests: digests)
     }
 
-    /// The version as 0.7.0 made it, with one digest of all values that are neither null nor withheld.
-    package func wholeRowVersion(of key: [UInt8], _ values: [(FieldID, Value)]) -> RowVersion {
-        var rest = ByteWriter(capacity: 512)
-        rest.write32(ShownDigest.encoded(values.map { ($0.0, $0.1.afterSpreadsheet) }))
-        return RowVersion(key: digest(of: key), digests: digest(Self.prefix(for: key) + rest.bytes, bytes: 8))
-    }
-
     /// See `RowVersion.key`.
     package func digest(of key: [UInt8]) -> UInt32 {
         digest(Self.prefix(for: key), bytes: 4, skipping: 4).reduce(0) { $0 << 8 | UInt32($1) }
@@ -48,7 +41,6 @@ package struct VersionKey: Equatable, Sendable {
 
     /// - Parameter text: one of `Value.cellTexts`.
     func digest(of text: String, in field: FieldID, after prefix: [UInt8]) -> [UInt8] {
-        // A whole row's message goes on with a length, whose first byte is 0.
         digest(prefix + [0xFF, UInt8(field.rawValue)] + text.utf8, bytes: Self.cellBytes)
     }
 
