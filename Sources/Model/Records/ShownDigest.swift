@@ -10,7 +10,7 @@ package enum ShownDigest {
     }
 
     /// The fields as a write has them, by ascending number, and without those that are null or withheld.
-    package static func encoded(_ values: [(FieldID, Value)]) -> [UInt8] {
+    private static func encoded(_ values: [(FieldID, Value)]) -> [UInt8] {
         var out = ByteWriter(capacity: 256)
         for (id, value) in values.sorted(by: { $0.0 < $1.0 }) {
             guard let kind = value.kind else { continue }
