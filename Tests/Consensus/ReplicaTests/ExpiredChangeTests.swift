@@ -53,7 +53,6 @@ import Testing
 
     /// Changes expire after 35 days, and the next rewrite follows within 7.
     @Test func theFirstRewriteAfterTheirExpiryLeavesNoKeyAndNoSelectingValue() throws {
-        try cluster.apply(.level(.newest, actor: PrincipalID(2)), at: one)
         try cluster.change(.dataset, ["code": "units", "changes": true], at: one)
         try cluster.change(.agency, ["code": "b"], at: one)
         let agreement: Document = [

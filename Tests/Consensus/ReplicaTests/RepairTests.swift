@@ -254,7 +254,7 @@ import Testing
         try cluster.wait("the damage to be found") { cluster.repairs.texts.contains { $0.hasPrefix("\(follower): damaged") } }
         try expectRebuilt(cluster, follower)
         #expect(try cluster.records(follower) == 22)
-        #expect(cluster.repairs.texts.contains { $0.hasPrefix("\(follower): damaged") && $0.contains("meta/membership") }, "\(cluster.repairs.texts)")
+        #expect(cluster.repairs.texts.contains { $0.hasPrefix("\(follower): damaged") && $0.contains("meta is damaged") }, "\(cluster.repairs.texts)")
     }
 
     /// Its voters' states are all lost but one, one after the other in one stop: the one that is left rebuilds them, and nothing acknowledged is lost.

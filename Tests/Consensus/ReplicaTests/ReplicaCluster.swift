@@ -304,6 +304,7 @@ final class ReplicaCluster {
 
     func makeWorld(at node: NodeID) throws {
         try apply(.genesis(.init(clusterName: "test", tokenKey: [UInt8](repeating: 1, count: 32), agency: "ops", system: "admin")), at: node)
+        try apply(.level(.newest, actor: PrincipalID(2)), at: node)
         try change(.agency, ["code": "a"], at: node)
         try change(.principal, ["code": "sys", "agency": "a"], at: node)
         try change(

@@ -50,7 +50,6 @@ import Testing
 
     @Test(arguments: [1, 3]) func noFileKeepsADeletedKeyOrAnOldValue(voters: Int) throws {
         let cluster: ReplicaCluster = try started(voters: voters) { $0.commitPauseMilliseconds = 1_000 }
-        try cluster.apply(.level(.newest, actor: PrincipalID(2)), at: one)
         try cluster.change(.dataset, ["code": "units", "indexes": [["fields": ["name"]]]], at: one)
         let index: UInt32? = try cluster.stores[one]?.withReadView { view throws(StoreError) in
             view.catalogue.dataset(code: "units")?.indexes.first?.id

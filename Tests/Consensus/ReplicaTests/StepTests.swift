@@ -19,7 +19,6 @@ import Testing
         try cluster.startAll()
         let leader = try cluster.leader()
         try cluster.makeWorld(at: leader)
-        try cluster.apply(.level(.newest, actor: PrincipalID(2)), at: leader)
         try cluster.add(query, incarnation: 4, at: leader)
         try cluster.start(query, membership: Membership.empty)
         try cluster.passBarrier(at: query)
@@ -145,7 +144,6 @@ import Testing
     @Test func questionsAndReportsKeepTheirBytes() throws {
         let question = ReplicaMessage.stepQuestion(LogPosition(index: LogIndex(7), term: Term(2)))
         let report = ReplicaMessage.stepReport(LogIndex(7))
-        #expect(try ReplicaMessage(decoding: report.encoded() + [2]) == report, "as release 0.6.0 sends it")
         for (message, kind) in [(question, UInt8(12)), (report, 13)] {
             #expect(message.encoded().first == kind)
             #expect(try ReplicaMessage(decoding: message.encoded()) == message)

@@ -19,7 +19,6 @@ struct Bus {
     init(in world: World, clock: TestClock? = nil) async throws {
         key = try PrivateKey(pem: Self.file("signer.key"))
         now = { clock?.wallMilliseconds ?? WallClock.now() }
-        try await world.apply(.level(.newest, actor: PrincipalID(2)))
         for code in ["bus", "other"] {
             try await world.change(.principal, ["code": .string(code), "agency": "ops", "role": "gateway"])
         }

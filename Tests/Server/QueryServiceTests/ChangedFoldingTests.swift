@@ -6,16 +6,15 @@ import Wire
 
 /// Requests that began by folding 1, when the dataset changes to folding 2.
 @Suite(.serialized) struct ChangedFoldingTests {
-    private func worldAtLevel3() async throws -> World {
-        let world = try await World()
-        try await world.apply(.level(.three, actor: PrincipalID(2)))
-        try await world.fill(12)
-        try await world.index([["fold(name)"]])
+    /// Twelve houses, whose folding the next step of an index changes.
+    private func world() async throws -> World {
+        let world = try await World.withOldFolding(houses: 520)
+        try await world.write(try (12..<520).map { try world.removal(World.key($0)) })
         return world
     }
 
     @Test func onlyTokensAndScansThatFoldEnd() async throws {
-        let world = try await worldAtLevel3()
+        let world = try await world()
         let owner = try await Asker(world, as: "own")
         let questions: [(filter: String, order: String, ends: Bool)] = [
             ("", "fold(name) DESC", true), ("FOLD (name) > 'a'", "", true), ("name > 'fold'", "", false),
@@ -29,7 +28,7 @@ import Wire
             let first: ScanBatch = try await owner.answer(to: stream)
             begun.append((first.token, stream))
         }
-        try await world.apply(.level(.four, actor: PrincipalID(2)))
+        try await world.apply(world.indexStep())
         for ((filter, order, ends), (token, stream)) in zip(questions, begun) {
             let expected: ErrorCode? = ends ? .invalidToken : nil
             #expect(try await failure { try await owner.page(filter, order: order, after: token) }?.code == expected)
@@ -42,13 +41,13 @@ import Wire
     }
 
     @Test func aPreparedLookupAndTheDescriptionFollow() async throws {
-        let world = try await worldAtLevel3()
+        let world = try await world()
         let owner = try await Asker(world, as: "own")
-        for (level, numbers) in [(Level.three, []), (.four, [3])] {
-            try await world.apply(.level(level, actor: PrincipalID(2)))
+        for (folding, numbers) in [(Folding.one, []), (.two, [3])] {
+            if folding == .two { try await world.apply(world.indexStep()) }
             for _ in 0..<3 { #expect(try await owner.page("fold(name) = 'house “3”'").numbers == numbers) }
             let described: Description = try await owner.answer(to: try owner.send(Describe(preamble: owner.preamble)))
-            #expect(described.datasets.map(\.folding) == [Folding(at: level)])
+            #expect(described.datasets.map(\.folding) == [folding])
             #expect(described.datasets.first?.summary?.orders == ["fold(name)"])
         }
         await world.stop()

@@ -3,7 +3,6 @@ import Core
 import KhoClient
 import Records
 import Store
-import TestTLS
 import Testing
 import Wire
 
@@ -16,10 +15,9 @@ import Wire
             .dataset, ["code": "offices", "owner": "own", "class": "open", "fields": .array(fields)])
     }
 
-    /// A world at this level, and the description of a dataset from before its name `phone` went to another field.
-    private func moved(at level: Level) async throws -> (World, KhoClient, DatasetDescription) {
+    /// A world, and the description of a dataset from before its name `phone` went to another field.
+    private func moved() async throws -> (World, KhoClient, DatasetDescription) {
         let world = try await World()
-        try await world.apply(.level(level, actor: PrincipalID(2)))
         try await define(world, [["name": "phone", "kind": "string", "sensitivity": "public"]])
         let client = try await world.client("own")
         let old = try #require(try await client.describe(code: "offices"))
@@ -39,7 +37,7 @@ import Wire
     }
 
     @Test func anOutdatedWriteIsRefusedAndMadeAgainByItsNames() async throws {
-        let (world, client, old) = try await moved(at: .three)
+        let (world, client, old) = try await moved()
         #expect(await put(by: client, in: old.id, describedAt: old.describedAt) == .node(.catalogueChanged))
         #expect(try await client.get(key, from: old.id).value == nil)
         // The query node itself would deny a write to a dataset that is gone.
@@ -64,77 +62,9 @@ import Wire
         await world.stop()
     }
 
-    @Test func belowLevelThreeTheQueryNodeChecks() async throws {
-        let (world, client, old) = try await moved(at: .revocations)
-        #expect(await put(by: client, in: old.id, describedAt: old.describedAt) == .node(.catalogueChanged))
-        #expect(try await client.get(key, from: old.id).value == nil)
-        #expect(!world.events.withLock { $0 }.contains { if case .denied = $0 { true } else { false } })
-        var dataset = old
-        try await client.write(to: &dataset) { dataset in
-            let phone = try #require(dataset.schema.field(named: "phone"))
-            return [WriteOperation(kind: .put, dataset: dataset.id, key: key, fields: [.init(phone.id, .string("x"))])]
-        }
-        let record = try #require(try await client.get(key, from: old.id).value)
-        #expect(record[FieldID(1)] == .null && record[FieldID(2)] == .string("x"))
-        client.close()
-        await world.stop()
-    }
-
-    @Test func atTheFirstLevelToo() async throws {
-        let world = try await World()
-        let client = try await world.client("own")
-        let old = try #require(try await client.describe(code: "units"))
-        #expect(world.store.level == .first)
-        #expect(await put(by: client, in: old.id, describedAt: old.describedAt) == nil)
-        try await world.change(.agency, ["code": "another"])
-        #expect(await put(by: client, in: old.id, describedAt: old.describedAt) == .node(.catalogueChanged))
-        client.close()
-        await world.stop()
-    }
-
-    @Test func belowLevelThreeARefusalHoldsForEveryAttempt() async throws {
-        let (world, client, old) = try await moved(at: .revocations)
-        let owner = try world.store.withReadView { view throws(StoreError) in
-            view.catalogue.principal(path: "own/sys")?.id
-        }
-        let principal = try #require(owner)
-        guard case .sessionOpened(let session)? = try await world.apply(.openSession(principal)) else {
-            Issue.record("no session")
-            return
-        }
-        let raw = try await RawClient(world, as: "own")
-        let preamble = RequestPreamble(handle: try await raw.greet())
-        let put = WriteOperation(kind: .put, dataset: old.id, key: key)
-        var stream = UInt32(0)
-        func retry(_ sequence: UInt64, in session: SessionID) async throws -> WireError? {
-            var write = Write(put, preamble: preamble, session: session, sequence: sequence)
-            write.describedAt = old.describedAt
-            stream += 1
-            try raw.send(write, stream)
-            return try await raw.answer(stream).error
-        }
-        func firstAttempt(_ sequence: UInt64) async throws {
-            let write = WriteCommand(
-                principal: principal, session: session, sequence: sequence, policyIndex: LogIndex(0), operations: [put])
-            try await world.apply(.write(write))
-        }
-        // The first attempt is overtaken by its retry.
-        #expect(try await retry(1, in: session) == .catalogueChanged)
-        try await firstAttempt(1)
-        #expect(try await retry(1, in: session) == .catalogueChanged)
-        #expect(try await retry(0, in: .none) == .catalogueChanged)
-        #expect(try await client.get(key, from: old.id).value == nil)
-        // It is not.
-        try await firstAttempt(2)
-        #expect(try await retry(2, in: session) == nil)
-        raw.close()
-        client.close()
-        await world.stop()
-    }
-
     @Test func aNameThatIsNewerThanTheDescriptionIsFound() async throws {
         struct Unknown: Error {}
-        let (world, client, old) = try await moved(at: .three)
+        let (world, client, old) = try await moved()
         var dataset = old
         func write(_ name: String) async throws {
             try await client.write(to: &dataset) { dataset in
@@ -151,7 +81,7 @@ import Wire
     }
 
     @Test func aRetryGetsTheFirstAnswerWhateverHasChanged() async throws {
-        let (world, client, old) = try await moved(at: .three)
+        let (world, client, old) = try await moved()
         let owner = try world.store.withReadView { view throws(StoreError) in
             view.catalogue.principal(path: "own/sys")?.id
         }

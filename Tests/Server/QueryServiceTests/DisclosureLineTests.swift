@@ -9,18 +9,6 @@ import Wire
 
 /// Which reads get a line, and what it says.
 @Suite(.serialized) struct DisclosureLineTests {
-    @Test func atLevel2ThereIsNoFileAndTheIDIs0() async throws {
-        let world = try await World()
-        try await world.apply(.level(.revocations, actor: PrincipalID(2)))
-        try await world.fill(3)
-        let owner = try await Asker(world, as: "own")
-        #expect(try await owner.get(World.key(0)).info.disclosure == 0 && owner.hasCanary)
-        await world.server.flushCounts()
-        world.disclosures.stop()
-        #expect(!FileManager.default.fileExists(atPath: world.logFolder))
-        await world.stop()
-    }
-
     @Test func aRecordWithAPersonalFieldHasItsLineAndNoOtherHas() async throws {
         let world = try await World.logged()
         let (near, tax) = (try await Asker(world, as: "near"), try await Asker(world, as: "tax"))

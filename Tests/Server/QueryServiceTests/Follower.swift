@@ -27,7 +27,9 @@ extension World {
     }
 
     /// Writes as the owner, in one entry.
-    func write(_ operations: WriteOperation...) async throws {
+    func write(_ operations: WriteOperation...) async throws { try await write(operations) }
+
+    func write(_ operations: [WriteOperation]) async throws {
         let owner = try store.withReadView { view throws(StoreError) in view.catalogue.principal(path: "own/sys")?.id }
         let command = WriteCommand(
             principal: owner ?? .anonymous, session: .none, sequence: 0, policyIndex: LogIndex(0),

@@ -25,13 +25,12 @@ import Wire
     }
 
     /// One in which another node leads.
-    private func forwarding(at level: Level) async throws -> World {
+    private func forwarding() async throws -> World {
         let world = try await World(partners: 2)
-        try await world.apply(.level(level, actor: PrincipalID(2)))
         try await until("another node leads") {
             let status = world.replica.raftStatus
             if status.role == .leader { world.replica.transferLeadership(to: nil) { _ in } }
-            return status.leader != .none && status.leader != NodeID(1) && world.store.level == level
+            return status.leader != .none && status.leader != NodeID(1)
         }
         return world
     }
@@ -83,17 +82,16 @@ import Wire
         try world.house(0, in: "219", name: String(repeating: "n", count: bytes))
     }
 
-    @Test(arguments: [UInt16(2), 3])
-    func aBurstIsOneMessageFromLevel3On(level: UInt16) async throws {
-        let world = try await forwarding(at: Level(rawValue: level))
+    @Test func aBurstIsOneMessage() async throws {
+        let world = try await forwarding()
         let groups = try await burst(world, connections: 1, each: 50, of: try put(bytes: 10, in: world))
-        #expect(groups.map(\.count) == (level == 3 ? [50] : Array(repeating: 1, count: 50)))
+        #expect(groups.map(\.count) == [50])
         await world.stop()
     }
 
     /// Each of the two loops has four of the connections.
     @Test func aTurnThatExceedsTheBoundsMakesSeveralGroups() async throws {
-        let world = try await forwarding(at: .three)
+        let world = try await forwarding()
         let many = try await burst(world, connections: 8, each: 300, of: try world.removal([0x6B]))
         #expect(many.map(\.count).sorted() == [176, 176, Limits.groupedCommands, Limits.groupedCommands])
 

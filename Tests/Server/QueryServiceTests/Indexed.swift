@@ -1,6 +1,7 @@
 import Core
 import KhoClient
 import Records
+import Store
 import TestSupport
 import Testing
 import Wire
@@ -11,12 +12,29 @@ import Wire
 extension World {
     /// A logged one whose houses have these indexes.
     static func indexed(
-        _ indexes: [[String]], houses: Int = 12, level: Level = .newest,
-        settings change: (inout QuerySettings) -> Void = { _ in }
+        _ indexes: [[String]], houses: Int = 12, settings change: (inout QuerySettings) -> Void = { _ in }
     ) async throws -> World {
-        let world = try await World.logged(houses: houses, level: level, settings: change)
+        let world = try await World.logged(houses: houses, settings: change)
         try await world.index(indexes)
         return world
+    }
+
+    /// One that was raised from level 3 with an index on `fold(name)`. Its houses keep folding 1 until `indexStep` has
+    /// built the successor, so they must be more than one step takes.
+    static func withOldFolding(houses: Int, partners: Int = 0) async throws -> World {
+        let world = try await World(partners: partners, level: .three)
+        try await world.index([["fold(name)"]])
+        for start in stride(from: 0, to: houses, by: 500) {
+            try await world.write(try (start..<min(houses, start + 500)).map { try world.house($0, in: "220") })
+        }
+        try await world.apply(.level(.newest, actor: PrincipalID(2)))
+        return world
+    }
+
+    /// The next step of the index that is being built.
+    func indexStep() throws -> Command {
+        let work = try store.withReadView { view throws(StoreError) in try view.nextIndexWork(isLowOnSpace: false) }
+        return .indexStep(index: try #require(work))
     }
 
     func index(_ indexes: [[String]], of dataset: String = "houses") async throws {

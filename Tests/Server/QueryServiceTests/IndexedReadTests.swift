@@ -18,7 +18,6 @@ import Wire
     /// Three houses with an index of their capital.
     private func leasedWorld() async throws -> World {
         let world = try await World.withLease()
-        try await world.apply(.level(.newest, actor: PrincipalID(2)))
         try await world.index([["capital"], ["name"]])
         return world
     }
@@ -97,7 +96,6 @@ import Wire
     @Test func withoutAQuorumIndexesOfOpenDatasetsAnswerStaleReadsAndNoOthers() async throws {
         // Counts of entries take many steps, and so keep a snapshot.
         let world = try await World(partners: 2) { ($0.examinedMax, $0.stepMilliseconds) = (1, .infinity) }
-        try await world.apply(.level(.newest, actor: PrincipalID(2)))
         try await world.index([["name"]])
         let fields: Document = [
             ["name": "length", "kind": "int64", "sensitivity": "public"],
@@ -141,7 +139,6 @@ import Wire
 
     @Test func aQuestionThatMeetsADamagedEntryIsSentElsewhereAndTheStateIsRebuilt() async throws {
         let world = try await World(partners: 2)
-        try await world.apply(.level(.newest, actor: PrincipalID(2)))
         try await world.index([["name"]])
         try await world.fill(9)
         let stat = try await Asker(world, as: "stat")

@@ -172,7 +172,8 @@ import Wire
         let world = try await World()
         try await world.fill(9)
         let houses = try world.dataset("houses")
-        let reader = try await world.client("own"), client = try await RawClient(world, as: "own")
+        // Its reads are not logged: a loop does not look on while it waits for the log.
+        let reader = try await world.client("stat"), client = try await RawClient(world, as: "own")
         let selection = Selection(filter: "name <> '" + String(repeating: "x", count: Limits.lightRequestBytes) + "'")
         let preamble = RequestPreamble(handle: try await client.greet(), dataset: houses)
         try client.send(Scan(preamble: preamble, selection: selection, batchRecords: 1, credit: 1), 11)

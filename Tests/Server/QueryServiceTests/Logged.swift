@@ -19,8 +19,7 @@ extension World {
         houses: Int = 9, partners: Int = 0, level: Level = .newest, disk: any Disk = SystemDisk.shared,
         settings change: (inout QuerySettings) -> Void = { _ in }
     ) async throws -> World {
-        let world = try await World(partners: partners, disk: disk, settings: change)
-        try await world.apply(.level(level, actor: PrincipalID(2)))
+        let world = try await World(partners: partners, level: level, disk: disk, settings: change)
         try await world.change(.dataset, ["code": "houses", "person": "owner"])
         try await world.change(
             .dataset,

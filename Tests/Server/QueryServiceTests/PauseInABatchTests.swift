@@ -73,11 +73,12 @@ import Wire
     ) async throws {
         let gate = StepGate()
         // Without shares, so that the step which is held reads records, and is the only one to ask for the day.
-        let world = try await World.indexed([["capital"]], houses: 30, level: .seven) {
+        let world = try await World.logged(houses: 30, level: .seven) {
             ($0.examinedMax, $0.stepMilliseconds) = (4, .infinity)
             gate.install(in: &$0)
         }
         defer { gate.open() }
+        try await world.index([["capital"]])
         try await world.agree("narrow", "nobody/sys", on: "houses", where: "district = '220'")
         // With a daily limit, a logged step asks for the day.
         try await world.change(

@@ -68,7 +68,6 @@ import Wire
 
     @Test func aLeaseShowsNothingOnceAnEntryOnItsWayHasBegunThePause() async throws {
         let world = try await World.withLease()
-        try await world.apply(.level(.newest, actor: PrincipalID(2)))
         let (client, houses) = (try await world.client("stat"), try world.dataset("houses"))
         let from = WallClock.now() + 1_000
         try await pause(world, from: from)

@@ -53,7 +53,7 @@ import Wire
         try client.send(Get(preamble: RequestPreamble(handle: 77, dataset: houses), key: [1]), 2)
         #expect(try await client.answer(2).error?.code == .unknownHandle)
         try client.send(Bind(token: [1, 2, 3]), 3)
-        #expect(try await client.answer(3).error?.code == .unsupported)
+        #expect(try await client.answer(3).error?.code == .unauthenticated)
         var short = ByteWriter()
         let place = short.beginFrame(.get, stream: 4)
         short.write(UInt16(1))

@@ -11,9 +11,8 @@ import Wire
 
 /// Reads by ReadIndex wait only for the entries that can change their answers.
 @Suite(.serialized) struct SkippingReadTests {
-    private func world(houses: Int = 3, at level: Level = .newest) async throws -> World {
+    private func world(houses: Int = 3) async throws -> World {
         let world = try await World(partners: 2)
-        try await world.apply(.level(level, actor: PrincipalID(2)))
         try await world.fill(houses)
         return world
     }
@@ -104,19 +103,11 @@ import Wire
     }
 
     @Test func theStepThatChangesTheFoldingIsNotSkipped() async throws {
-        let world = try await world(houses: 600, at: .three)
-        try await world.index([["fold(name)"]])
-        func step() throws -> Command {
-            let work = try world.store.withReadView { view throws(StoreError) in
-                try view.nextIndexWork(isLowOnSpace: false)
-            }
-            return .indexStep(index: try #require(work))
-        }
+        let world = try await World.withOldFolding(houses: 600, partners: 2)
         let stat = try await Asker(world, as: "stat")
         let scan = Scan(preamble: stat.preamble, selection: Selection(filter: "fold(name) = 'house “3”'"))
-        #expect(try await skips(stat, scan, step(), world))
-        try await world.apply(.level(.four, actor: PrincipalID(2)))
-        let batch: ScanBatch = try await stat.answer(to: try await ask(stat, scan, after: step(), world).stream)
+        let stream = try await ask(stat, scan, after: world.indexStep(), world).stream
+        let batch: ScanBatch = try await stat.answer(to: stream)
         #expect(batch.numbers == [3])
         await world.stop()
     }
@@ -125,10 +116,8 @@ import Wire
         let world = try await world(houses: 600)
         try await world.index([["name"]])
         let stat = try await Asker(world, as: "stat")
-        let work = try world.store.withReadView { view throws(StoreError) in try view.nextIndexWork(isLowOnSpace: false)
-        }
         let scan = Scan(preamble: stat.preamble, selection: Selection(), limit: 1, order: "name")
-        #expect(try await !skips(stat, scan, .indexStep(index: try #require(work)), world))
+        #expect(try await !skips(stat, scan, world.indexStep(), world))
         await world.stop()
     }
 

@@ -20,10 +20,10 @@ import Wire
         let kind: Kind
 
         init(
-            _ kind: Kind, as name: String = "near", level: Level = .newest, disk: any Disk = SystemDisk.shared,
+            _ kind: Kind, as name: String = "near", disk: any Disk = SystemDisk.shared,
             freshMilliseconds: UInt64 = 600_000
         ) async throws {
-            world = try await World.logged(partners: 2, level: level, disk: disk) {
+            world = try await World.logged(partners: 2, disk: disk) {
                 $0.speculationMilliseconds = freshMilliseconds
             }
             try await world.index([["capital", "district"]])
@@ -221,13 +221,6 @@ import Wire
         let stream = try await scene.askUnheard(after: try scene.put(0)).0
         scene.world.partners.delay(.nothing)
         _ = try await scene.answer(to: stream)
-        #expect(try await !scene.askUnheard().1)
-        scene.world.partners.delay(.nothing)
-        await scene.world.stop()
-    }
-
-    @Test func notBelowLevelSeven() async throws {
-        let scene = try await Scene(.get, level: .six)
         #expect(try await !scene.askUnheard().1)
         scene.world.partners.delay(.nothing)
         await scene.world.stop()

@@ -56,10 +56,9 @@ import Testing
         }
     }
 
-    private func run(at level: Level = .four, partners: Int = 0, _ body: (World) async throws -> Void) async throws {
+    private func run(partners: Int = 0, _ body: (World) async throws -> Void) async throws {
         let world: World = try await World(partners: partners)
         do {
-            try await world.apply(.level(level, actor: PrincipalID(2)))
             for code: Document in ["sys", "second"] {
                 try await world.change(.principal, ["code": code, "agency": "own", "steward": true])
             }
@@ -100,9 +99,8 @@ import Testing
         }
     }
 
-    @Test(arguments: [Level.three, .four])
-    func aStaleApprovalLiftsNoSuspension(level: Level) async throws {
-        try await run(at: level) { world in
+    @Test func aStaleApprovalLiftsNoSuspension() async throws {
+        try await run { world in
             let (first, second) = (try Desk("sys", in: world), try Desk("second", in: world))
             let approval: Document = ["code": "stat-all", "seen": try await first.seen()]
             for _ in 0..<2 { #expect(try await first.use(.approve, approval) == nil) }
@@ -114,8 +112,7 @@ import Testing
             #expect(try await first.agreement()["state"] == "suspended")
             #expect(try await first.use(.approve, ["code": "stat-all", "seen": first.seen()]) == nil)
             #expect(try await first.agreement()["state"] == "approved")
-            let narrowing: WireError? = try await first.use(.approve, ["code": "stat-all", "actions": ["get"]])
-            #expect(narrowing?.path == (level == .three ? "actions" : nil))
+            #expect(try await first.use(.approve, ["code": "stat-all", "actions": ["get"]]) == nil)
         }
     }
 
@@ -126,7 +123,7 @@ import Testing
                     in: world, by: .init(kind: .dataset, document: ["code": "houses", "keySensitivity": "sensitive"]))
             }
             #expect(try await desk.use(.approve, ["code": "stat-all", "seen": desk.seen()]) == .changedSinceSeen)
-            #expect(try await desk.agreement()["decided"] == nil)
+            #expect(try await desk.agreement()["decided"]?["by"] == "ops/admin")
         }
     }
 
@@ -139,7 +136,7 @@ import Testing
             }
             let refusal: WireError? = try await desk.use(.approve, ["code": "stat-all", "seen": desk.seen()])
             #expect(refusal?.code == (overtaken == 3 ? .unavailable : nil))
-            #expect(try await (desk.agreement()["decided"] == nil) == (overtaken == 3))
+            #expect(try await desk.agreement()["decided"]?["by"]?.string == (overtaken == 3 ? "ops/admin" : "own/sys"))
         }
     }
 

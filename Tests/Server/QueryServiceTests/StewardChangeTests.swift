@@ -150,13 +150,4 @@ import Transport
             await server.stop(withinMilliseconds: 200)
         }
     }
-
-    @Test func belowLevelThreeNothingIsListedAndNobodyActs() async throws {
-        let world = try await World()
-        let client = try await world.client("own")
-        #expect(try await client.steward(.catalogue) == ["datasets": []])
-        #expect(try await client.refusal(of: .change(.suspend), ["code": "stat-all"]) == WireError(.denied))
-        client.close()
-        await world.stop()
-    }
 }

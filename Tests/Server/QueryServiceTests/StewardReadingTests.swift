@@ -50,10 +50,10 @@ import Testing
         }
     }
 
-    @Test func twinWorldsThatDifferInUnlistedDatasetsAndHiddenRecordsAnswerTheSameBytes() async throws {
+    @Test func unlistedDatasetsAndHiddenRecordsChangeNoByteOfAnAnswer() async throws {
         var heard: [[[UInt8]]] = []
-        for hasMore in [false, true] {
-            try await Stewarded.run { all in
+        try await Stewarded.run { all in
+            for hasMore in [false, true] {
                 let fields: Document = [["name": "name", "kind": "string", "sensitivity": "internal"]]
                 if hasMore {
                     try await all.world.fill(7)

@@ -6,7 +6,7 @@ import Testing
 
 @testable import QueryService
 
-/// A world at level 3 whose clock stands still. `houses` is listed, and `own`, `stat` and `tax` are stewards.
+/// A world whose clock stands still. `houses` is listed, and `own`, `stat` and `tax` are stewards.
 struct Stewarded {
     let world: World
     let bus: Bus

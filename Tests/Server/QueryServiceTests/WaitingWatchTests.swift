@@ -107,7 +107,6 @@ import Wire
 
     @Test func aNodeThatIsCutOffDoesNotStaySilent() async throws {
         let world = try await World(partners: 2, settings: clock.set)
-        try await world.apply(.level(.newest, actor: PrincipalID(2)))
         try await world.watchHouses()
         let near = try await Follower.whole(world, as: "near")
         let stream = try near.wait()
@@ -119,7 +118,6 @@ import Wire
 
     @Test func aSnapshotInstalledUnderAWaitingRequestLeavesTheCopyExact() async throws {
         let world = try await World(partners: 2, settings: clock.set)
-        try await world.apply(.level(.newest, actor: PrincipalID(2)))
         try await world.watchHouses()
         try await world.write(world.house(0, in: "219"), world.house(1, in: "219"))
         let near = try await Follower.whole(world, as: "near")
@@ -150,7 +148,6 @@ import Wire
 
     @Test func underALeaseTheCopyFollows() async throws {
         let world = try await World.withLease()
-        try await world.apply(.level(.newest, actor: PrincipalID(2)))
         try await world.watchHouses()
         let near = try await Follower.whole(world, as: "near")
         for number in 10..<15 {

@@ -41,9 +41,10 @@ final class World: Sendable {
     /// - Parameters:
     ///   - count: voters beside the one that serves.
     ///   - readMode: with leases, the one that serves asks for them as long as another one leads.
+    ///   - level: at which the rights are made. Below `Level.oldestServed` only `apply` and `change` work.
     ///   - disk: of the disclosure log.
     init(
-        partners count: Int = 0, readMode: ReadMode = .readIndex, disk: any Disk = SystemDisk.shared,
+        partners count: Int = 0, readMode: ReadMode = .readIndex, level: Level = .newest, disk: any Disk = SystemDisk.shared,
         settings change: (inout QuerySettings) -> Void = { _ in }
     ) async throws {
         folder = FileManager.default.temporaryDirectory.appendingPathComponent("kho-query-tests-\(UUID().uuidString)")
@@ -65,7 +66,7 @@ final class World: Sendable {
             settings: settings, group: group, replica: replica, store: store, disclosures: disclosures, audit: { sink.add($0) })
         port = try await server.start(host: "127.0.0.1", port: 0, identity: RenewableIdentity(try certificates.identity("node")))
         sink.world.withLock { $0 = self }
-        try await makeRights()
+        try await makeRights(at: level)
     }
 
     /// One with three records, in which another node leads and the one that serves holds a lease.
@@ -129,8 +130,9 @@ final class World: Sendable {
         return outcome
     }
 
-    private func makeRights() async throws {
+    private func makeRights(at level: Level) async throws {
         try await apply(.genesis(.init(clusterName: Self.cluster, tokenKey: [UInt8](repeating: 9, count: 32), agency: "ops", system: "admin")))
+        try await apply(.level(level, actor: PrincipalID(2)))
         for name in Self.consumers {
             try await change(.agency, ["code": .string(name)])
             try await change(.principal, ["code": "sys", "agency": .string(name), "attributes": ["district": "219"]])
