@@ -53,12 +53,17 @@ extension World {
 
     private func choose(_ number: Int) {
         if dice.permille(100) { clients[number].place = dice.below(nodes.count) }
+        if let upgrade, !upgrade.level.isServed {
+            // Nobody is served: the entries are an old release's, and then an administrator's.
+            let founded = record.model.founded
+            return wish(number, founded < foundation.count ? .found(founded) : .command(UpgradeWorkload.raise(&dice)))
+        }
         // Where leases are, and with rests in the writing, since what is under way keeps them from being used.
         if settings.usesLeases {
             if dice.permille(200) { clients[number].place = settings.voters + dice.below(settings.learners) }
             if time / 1_000_000_000 % 2 == 1, clients[number].session != .none, dice.permille(900) { return wish(number, .read) }
         }
-        if record.model.founded < foundation.count, number == 0 || settings.hasConsumers || settings.hasUpgrade { return wish(number, .found(record.model.founded)) }
+        if record.model.founded < foundation.count, number == 0 || settings.hasConsumers { return wish(number, .found(record.model.founded)) }
         if clients[number].session == .none { return wish(number, .open) }
         if dice.permille(settings.usesLeases ? 600 : 350) { return wish(number, .read) }
         if settings.usesRights, record.model.founded == foundation.count {
@@ -66,10 +71,7 @@ extension World {
             let token = UInt64(number) << 32 | clients[number].sequence
             if dice.permille(60) { return wish(number, .command(.write(Workload.partnersWrite(token: token, seen: clients[number].lastWritten, &dice)))) }
         }
-        if let level = upgrade?.level,
-            let command = UpgradeWorkload.next(
-                work: indexWork(at: reached(at: clients[number].place)), level: level, &dice)
-        {
+        if settings.hasUpgrade, let command = UpgradeWorkload.next(work: indexWork(at: reached(at: clients[number].place)), &dice) {
             return wish(number, .command(command))
         }
         if settings.hasConsumers {
@@ -85,7 +87,7 @@ extension World {
             }
             clients[number].sequence += 1
             let (session, sequence): (SessionID, UInt64) = (clients[number].session, clients[number].sequence)
-            let erases: Bool = model.policy.isRaised && sequence.isMultiple(of: 2)
+            let erases: Bool = sequence.isMultiple(of: 2)
             return wish(number, .write(ChangesWorkload.write(session, sequence, erases: erases, &dice)))
         }
         clients[number].sequence += 1 + (dice.permille(10) ? UInt64(dice.below(3)) : 0)

@@ -68,13 +68,10 @@ struct ModelState {
             return found(1, entry)
         case let .catalogue(command):
             guard founded > 0 else { return .rejected(Rejection(.unauthenticated)) }
+            // Only `UpgradeWorkload` has this dataset.
             if command.change.document["code"] == "places" { return found(6, entry) }
             return change(command.change, entry)
-        // Only `UpgradeWorkload` has this level, and the dataset `places`.
-        case .level(.three, _): return found(5, entry)
-        case .level:
-            policy.isRaised = true
-            return found(7, entry)
+        case .level: return found(2, entry)
         case let .act(act, actor): return perform(act, by: actor, hasToken: false, entry, code: code)
         case let .byToken(_, .act(act, actor)): return perform(act, by: actor, hasToken: true, entry, code: code)
         case let .mark(mark):
@@ -139,7 +136,7 @@ struct ModelState {
 
     private func knows(_ principal: PrincipalID) -> Bool {
         switch principal {
-        case Self.owner: founded >= 3
+        case Self.owner: founded >= 4
         case Self.administrator: founded >= 1
         case Self.partner: policy.isActive == true
         default: false
@@ -148,7 +145,7 @@ struct ModelState {
 
     /// What the principal may do with the dataset at a time of the log.
     private func rights(of principal: PrincipalID, at time: LogTime) -> Rights {
-        guard founded >= 4 else { return Rights(grants: []) }
+        guard founded >= 5 else { return Rights(grants: []) }
         return principal == Self.owner ? .owner : Rights(grants: principal == Self.partner ? policy.grants(at: time.milliseconds) : [])
     }
 
@@ -212,7 +209,7 @@ struct ModelState {
             // Whole records need the right to every field; a condition tells of the whole record.
             let written = operation.kind == .update ? Set(operation.fields.map(\.id)) : Policy.fields
             guard operation.dataset == Self.dataset, rights.allows("write"), written.isSubset(of: rights.writable),
-                operation.condition == .none || rights.readsAllAtFirstLevel
+                rights.mayAsk(operation.condition)
             else { return .rejected(Rejection(.denied, operation: place)) }
             let record = records[operation.key]
             let holds =

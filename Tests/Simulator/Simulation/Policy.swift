@@ -27,6 +27,8 @@ struct Policy: Equatable {
         /// Nil for one that an administrator has made.
         var proposal: Proposal?
         var recordsADay: Int64?
+        /// Once it has had all fields, `*` gives none back.
+        var hasHadAllFields: Bool = false
     }
 
     /// One source of rights, in force.
@@ -43,8 +45,6 @@ struct Policy: Equatable {
     /// Nil before there is a partner.
     private(set) var isActive: Bool?
     var agreements: [Agreement] = []
-    /// The level is the newest. Only `ChangesWorkload` raises it, and the oracle knows of its rules only what that needs.
-    var isRaised = false
     private(set) var keepsChanges = false
     /// Whether the field `count` is personal, so that no class shows it.
     private var isCountPersonal: Bool = false
@@ -74,7 +74,7 @@ struct Policy: Equatable {
             keepsChanges = document["changes"]?.bool ?? keepsChanges
             if let count = document["fields"]?.array?.last { isCountPersonal = count["sensitivity"] == "personal" }
         case (.apply, .principal) where document["agency"]?.string == "b":
-            if !isRaised { isActive = document["active"]?.bool ?? true }
+            isActive = isActive != false && document["active"] != false
             district = document["attributes"]?["district"]?.string ?? district
         case (.apply, .principal): hasSteward = document["steward"]?.bool ?? hasSteward
         case (.activate, .issuer), (.deactivate, .issuer): takesTokens = change.verb == .activate
@@ -93,21 +93,27 @@ struct Policy: Equatable {
         guard let code = document["code"]?.string else { return false }
         let place = agreements.firstIndex { $0.code == code }
         let old = place.map { agreements[$0] }
-        // What a steward has decided, a file without a new reference leaves as it is.
-        if old?.proposal != nil { return true }
-        if old?.state == .revoked { return false }
-        // A file names either the limit alone, or every other term.
+        // What a steward has decided, a file without a new reference leaves as it is. So it does what was revoked.
+        if old?.proposal != nil || old?.state == .revoked { return true }
+        // A file names either the limit alone, or at least the consumer, the actions and the fields.
         if let place, document["dataset"] == nil {
             agreements[place].recordsADay = document["recordsADay"]?.int
             return true
         }
-        let names = document["fields"]?.array?.compactMap(\.string)
+        func time(_ name: String, _ old: Int64?) -> Int64? {
+            guard let named = document[name] else { return old }
+            return named.string.flatMap(TimestampText.parse)
+        }
+        let (from, until) = (time("from", old?.from), time("until", old?.until))
+        if let from, let until, from >= until { return false }
+        let named = document["fields"]?.array.map { Set($0.map { $0 == "name" ? Self.name : Self.count }) }
+        let fields = named ?? old.flatMap { $0.hasHadAllFields ? $0.fields : nil } ?? Self.fields
+        let rows = document["where"].map { text in (Rows.all + [.nameIsOwn]).first { $0.text == text.string } ?? .every }
         let agreement = Agreement(
             code: code, isOfAgency: document["consumerAgency"] != nil, actions: Set(document["actions"]?.array?.compactMap(\.string) ?? []),
-            fields: names.map { Set($0.map { $0 == "name" ? Self.name : Self.count }) } ?? Self.fields,
-            rows: (Rows.all + [.nameIsOwn]).first { $0.text == document["where"]?.string } ?? .every, from: document["from"]?.string.flatMap(TimestampText.parse),
-            until: document["until"]?.string.flatMap(TimestampText.parse), state: document["state"]?.string.flatMap(State.init) ?? old?.state ?? .approved,
-            pause: old?.pause, recordsADay: old?.recordsADay)
+            fields: fields, rows: rows ?? old?.rows ?? .every, from: from, until: until,
+            state: document["state"]?.string.flatMap(State.init) ?? old?.state ?? .approved,
+            pause: old?.pause, recordsADay: old?.recordsADay, hasHadAllFields: old?.hasHadAllFields == true || fields == Self.fields)
         if let place { agreements[place] = agreement } else { agreements.append(agreement) }
         return true
     }
@@ -166,10 +172,13 @@ struct Rights {
         }
     }
 
-    /// What an entry of the first level asks of who writes on a condition: rights to whatever may once read.
-    var readsAllAtFirstLevel: Bool {
-        let everywhere = grants.filter { $0.rows == .every && $0.actions.isSuperset(of: Policy.reading) }
-        return everywhere.reduce(into: Set()) { $0.formUnion($1.fields) } == Policy.fields
+    /// Whether a write may have the condition. A reader of some field of every record knows which ones exist.
+    func mayAsk(_ condition: WriteCondition) -> Bool {
+        switch condition {
+        case .none: true
+        case .absent, .present: grants.contains { $0.rows == .every && !$0.actions.isDisjoint(with: ["get", "scan", "count"]) }
+        case .modifiedAt: hidesNothing
+        }
     }
 
     /// The fields that the record shows for the action; nil if it is hidden.

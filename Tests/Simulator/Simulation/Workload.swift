@@ -5,26 +5,31 @@ import Store
 
 /// What clients ask for.
 enum Workload {
-    /// The commands that a world begins with, in this order: a cluster, an agency with a system, a dataset of it.
-    private static let foundation: [Command] = [
-        .genesis(.init(clusterName: "simulated", tokenKey: [UInt8](repeating: 1, count: 32), agency: "ops", system: "admin")),
-        catalogue(.agency, ["code": "a"]),
-        catalogue(.principal, ["code": "sys", "agency": "a"]),
-    ]
-    static let withOwner = foundation + [dataset("open", countIs: "public")]
+    /// The commands that a world begins with, in this order: a cluster, its level, and an agency with a system.
+    private static func foundation(at level: Level) -> [Command] {
+        [
+            .genesis(.init(clusterName: "simulated", tokenKey: [UInt8](repeating: 1, count: 32), agency: "ops", system: "admin")),
+            .level(level, actor: ModelState.administrator),
+            catalogue(.agency, ["code": "a"]),
+            catalogue(.principal, ["code": "sys", "agency": "a"]),
+        ]
+    }
+    /// And a dataset of that agency.
+    static func withOwner(at level: Level) -> [Command] { foundation(at: level) + [dataset("open", countIs: "public")] }
     /// And a partner, to whom fields and records are hidden and shown; `isOpen`: names of all records are shown to it at first.
     static func withPartner(isOpen: Bool, countIs sensitivity: String = "internal") -> [Command] {
-        foundation + [dataset(isOpen ? "open" : "sharedOnRequest", countIs: sensitivity), catalogue(.agency, ["code": "b"]), partner(isActive: true)]
+        foundation(at: .newest)
+            + [dataset(isOpen ? "open" : "sharedOnRequest", countIs: sensitivity), catalogue(.agency, ["code": "b"]), partner(isActive: true)]
     }
 
     /// The number of steps done when this one is: of `ChangesWorkload.foundation`, which begins with `withPartner`.
     static func step(_ change: CatalogueChange) -> Int {
         switch (change.kind, change.document["code"]?.string, change.document["agency"]?.string) {
-        case (.agency, "a", _): 2
-        case (.principal, _, "a"): 3
-        case (.dataset, _, _): change.document["changes"] == nil ? 4 : 8
-        case (.agency, "b", _): 5
-        case (.principal, _, "b"): 6
+        case (.agency, "a", _): 3
+        case (.principal, _, "a"): 4
+        case (.dataset, _, _): change.document["changes"] == nil ? 5 : 8
+        case (.agency, "b", _): 6
+        case (.principal, _, "b"): 7
         default: 0
         }
     }
@@ -49,11 +54,14 @@ enum Workload {
     /// A change of the partner's rights, by the administrator. `now`: about the log's time, in milliseconds.
     static func policy(now: Int64, _ dice: inout Dice) -> Command {
         switch dice.below(24) {
-        case 0: return partner(isActive: dice.permille(850))
+        case 0:
+            // A file can deactivate the partner, and only the verb activates it again.
+            guard dice.permille(750) else { return partner(isActive: dice.permille(500)) }
+            return catalogue(.principal, ["code": "sys", "agency": "b"], .activate)
         case 1...2: return dataset(dice.pick(["open", "sharedByDefault", "sharedOnRequest", "sharedOnRequest"]), countIs: "internal")
         case 3...8:
             let verb = dice.pick([CatalogueChange.Verb.approve, .suspend, .suspend, .revoke])
-            return .catalogue(.init(actor: ModelState.administrator, change: .init(verb: verb, kind: .agreement, document: ["code": .string(agreement(&dice))])))
+            return catalogue(.agreement, ["code": .string(agreement(&dice))], verb)
         default: return catalogue(.agreement, agreement(now: now, &dice))
         }
     }
@@ -75,6 +83,10 @@ enum Workload {
         // Terms that begin and end while the world lasts.
         if dice.permille(250) { members.append(.init("from", .string(TimestampText.write(now + Int64(dice.below(4_000)) - 2_000)))) }
         if dice.permille(250) { members.append(.init("until", .string(TimestampText.write(now + 2_100 + Int64(dice.below(6_000)))))) }
+        // What is left out stays as it is. The oracle has no rights to write that depend on the record.
+        for name in ["where", "from", "until"] where !members.contains(where: { $0.name == name }) {
+            if writes && name == "where" || dice.permille(750) { members.append(.init(name, .null)) }
+        }
         if dice.permille(100) { members.append(.init("state", "suspended")) }
         return .object(members)
     }
@@ -93,8 +105,8 @@ enum Workload {
         return WriteCommand(principal: ModelState.partner, session: .none, sequence: 0, policyIndex: LogIndex(0), operations: [operation])
     }
 
-    private static func catalogue(_ kind: ObjectKind, _ document: Document) -> Command {
-        .catalogue(.init(actor: ModelState.administrator, change: .init(kind: kind, document: document)))
+    private static func catalogue(_ kind: ObjectKind, _ document: Document, _ verb: CatalogueChange.Verb = .apply) -> Command {
+        .catalogue(.init(actor: ModelState.administrator, change: .init(verb: verb, kind: kind, document: document)))
     }
 
     /// A few keys, so that clients meet.

@@ -60,7 +60,7 @@ extension World {
         }
         let who = settings.defect == .partnerReadsAsOwner ? ModelState.owner : ModelState.partner
         guard let plan = node.plans.plan(principal: who, dataset: ModelState.dataset, in: view.catalogue, at: state.time) else {
-            if moment.isKnown, record.model.founded >= 4 { fail("\(place) does not know the partner, the oracle does") }
+            if moment.isKnown, record.model.founded >= 5 { fail("\(place) does not know the partner, the oracle does") }
             return
         }
         guard moment.isKnown else { return fail("\(place) knows the partner, which the oracle does not") }

@@ -60,7 +60,7 @@ package final class World: @unchecked Sendable {
         } else if settings.hasUpgrade {
             foundation = UpgradeWorkload.foundation
         } else {
-            foundation = settings.usesRights ? Workload.withPartner(isOpen: settings.isOpenAtFirst) : Workload.withOwner
+            foundation = settings.usesRights ? Workload.withPartner(isOpen: settings.isOpenAtFirst) : Workload.withOwner(at: .newest)
         }
         trace = Trace(kept: settings.traceLines, sink: sink)
         network = Network(places: settings.voters + settings.learners + settings.spares + 1)

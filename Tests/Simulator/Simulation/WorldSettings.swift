@@ -43,9 +43,9 @@ package struct WorldSettings: Sendable {
     package var usesSegmentLog: Bool
     /// Whether there is a partner whose rights change, and to whom real stores show what they allow.
     package var usesRights: Bool
-    /// False keeps a world with real stores and without `usesRights` at the first level, with the owner alone.
+    /// False leaves the owner alone in a world with real stores and without `usesRights`.
     package var mayHaveConsumers = true
-    /// Whether the level is raised, and consumers keep copies by the feed of changes.
+    /// Whether consumers keep copies by the feed of changes.
     package var hasConsumers: Bool { usesStore && !usesRights && mayHaveConsumers }
     /// Whether a world with consumers also has stewards, marks of disclosure logs and indexes. No seed chooses that.
     package var hasStewards = false

@@ -31,7 +31,7 @@ struct Arguments {
     /// Two nodes archive, and the archive is replayed.
     var hasArchive: Bool = false
     var hasLastingFault: Bool = false
-    /// The level goes from 3 to 4 with folded indexes.
+    /// The level goes from 3 to the newest with folded indexes.
     var hasUpgrade: Bool = false
     var isTraced = false
     var isHelp = false
@@ -60,7 +60,7 @@ struct Arguments {
           --everything        --stewards and --groups, with daily limits, replaced unique indexes, rewrites and the fault clock
           --lasting           each world ends with slow disks or links that never heal, and must go on serving
           --archive           real stores; two nodes archive, and the archive is replayed to random indexes
-          --upgrade           real stores go from level 3 to 6 with folded indexes; not with consumers
+          --upgrade           real stores go from level 3 to the newest with folded indexes; not with consumers
           --jobs J            processes at a time (default 1)
           --demand-all        fails if something that is counted never happened; by itself from 1,000 seeds of 10,000 events or more
                               on, if nothing was said of faults and haste

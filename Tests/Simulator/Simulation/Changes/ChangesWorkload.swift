@@ -11,10 +11,9 @@ enum ChangesWorkload {
     private static let conditions: [Rows] = [.nameIsOwn, .nameIsOwn, .nameIsNot("n0"), .countAtLeast(1 << 32), .every]
     private static let fieldSets: [Set<FieldID>] = [[Policy.name], [Policy.count], Policy.fields]
 
-    /// Records are written before the level is raised, and before the dataset keeps changes.
+    /// A partner, and a dataset that keeps its changes.
     static func foundation(isOpen: Bool, countIs sensitivity: String) -> [Command] {
-        let level = Command.level(.newest, actor: ModelState.administrator)
-        return Workload.withPartner(isOpen: isOpen, countIs: sensitivity) + [level, dataset(["changes": true])]
+        Workload.withPartner(isOpen: isOpen, countIs: sensitivity) + [dataset(["changes": true])]
     }
 
     // MARK: Records

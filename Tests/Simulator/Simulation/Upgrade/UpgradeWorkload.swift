@@ -11,10 +11,10 @@ enum UpgradeWorkload {
     /// Spellings that folding 2 takes for one. Folding 1 takes only the first two for one.
     static let spellings: [String] = ["Cư M’gar", "CU M’GAR", "Cư M'gar", "Cư\u{200B} M–gar"]
 
-    /// `places` gets more records than one step of a build takes.
+    /// What the cluster has stored at level 3. `places` has more records than one step of a build takes.
     static let foundation: [Command] =
-        Workload.withOwner + [
-            .level(.three, actor: ModelState.administrator), file, write((0..<520).map { operation(.put, $0) }),
+        Workload.withOwner(at: .three) + [
+            file, write((0..<520).map { operation(.put, $0, $0 < 504 ? nil : .string(spellings[$0 % 4])) }),
         ]
 
     private static let file: Command = StewardsWorkload.command(
@@ -26,20 +26,24 @@ enum UpgradeWorkload {
                 "indexes": .array(fields.map { ["fields": [.string("fold(\($0))")]] }),
             ]))
 
-    /// The next command; nil if it is the turn of `Workload`.
+    /// An upgrade by one of the later releases.
+    static func raise(_ dice: inout Dice) -> Command {
+        .level(Level(rawValue: UInt16(dice.within(4...UInt64(Level.newest.rawValue)))), actor: ModelState.administrator)
+    }
+
+    /// The next command at a level that is served; nil if it is the turn of `Workload`.
     ///
     /// - Parameter work: the index that needs a step, as the client's node has it.
-    /// - Parameter level: the cluster's.
-    static func next(work: UInt32?, level: Level, _ dice: inout Dice) -> Command? {
+    static func next(work: UInt32?, _ dice: inout Dice) -> Command? {
         // On either side of the cursor after a build's first step.
         let number: Int = 504 + dice.below(16)
         switch dice.below(24) {
-        case 0: return .level(dice.pick([.four, .five, .six, .seven, .eight]), actor: ModelState.administrator)
+        case 0: return raise(&dice)
         case 1: return file
         case 2...3: return work.map { .indexStep(index: $0) }
         case 4: return write([operation(.delete, number)])
         case 5...15: return write([operation(.put, number, .string(dice.pick(spellings + ["Cư Kuin"])))])
-        case 16 where level >= .six:
+        case 16:
             guard var hint = work.map({ IndexHint(index: $0) }) else { return nil }
             let key = operation(.delete, number).key
             hint.append(key.span.bytes)
