@@ -1,3 +1,4 @@
+import CLMDB
 import Glibc
 import Testing
 
@@ -23,6 +24,9 @@ final class Folder {
     let folder = Folder()
 
     func open(mapBytes: Int = 1 << 20) throws -> Environment { try Environment(folder: folder.path, options: .init(mapBytes: mapBytes)) }
+
+    /// LMDB says so of every call after one that has met a damaged page.
+    @Test func aBadTransactionIsDamage() { #expect(LMDBError(code: MDB_BAD_TXN, operation: "put").isDamage) }
 
     @Test func whatIsCommittedIsReadAndTheRestIsNot() throws {
         let environment = try open()

@@ -35,8 +35,8 @@ import Testing
         #expect(figures.violations.isEmpty, "\(figures.violations.prefix(5))")
     }
 
-    /// A flipped bit is noticed or harmless, in a state of seed 53, one of which LMDB calls a bad transaction (found so, and mended), and in one by chance.
-    @Test(arguments: [53, TestSeed.value % 1_000_000]) func aFlippedBitIsNoticedOrHarmless(seed: UInt64) throws {
+    @Test func aFlippedBitIsNoticedOrHarmless() throws {
+        let seed = TestSeed.value % 1_000_000
         let program = try #require(
             (["/proc/self/exe"] + CommandLine.arguments).lazy
                 .map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().deletingLastPathComponent() }

@@ -28,7 +28,6 @@ final class DisclosureLife: Sendable {
             guard name == journaling else { return }
             // It is full after two or three lines.
             (options.fileBytesMax, options.journalBytes, options.batchesBeforeJournal) = (3_500, 1_600, 1)
-            options.allowsJournal = { true }
         }
         defer { log.stop() }
         var confirmed: [String] = []

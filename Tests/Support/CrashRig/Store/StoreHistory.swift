@@ -19,11 +19,12 @@ final class StoreHistory {
     private var owner = PrincipalID(0)
 
     /// `count` writes behind those that make a dataset. With an even seed it keeps changes, and a day passes with each
-    /// entry, so that they expire. Except with every third seed, the level is raised to the newest between the first
-    /// two checkpoints and during the first rewrite. Half of the later deletions are erasures.
+    /// entry, so that they expire. By the seed it begins at the newest level, at the last release's, or at 0 or 3. It
+    /// is raised to the newest between the first two checkpoints and during the first rewrite. Half of the deletions
+    /// are erasures, where the level has them.
     ///
-    /// - Parameter hasIndexes: it keeps changes and raises the level whatever the seed. Among the writes a unique index
-    ///   is built, replaced by another and cleared, and a disclosure log's marks are taken.
+    /// - Parameter hasIndexes: it keeps changes whatever the seed. Among the writes a unique index is built,
+    ///   replaced by another and cleared, and a disclosure log's marks are taken.
     init(seed: UInt64, count: Int, hasIndexes: Bool = false) throws {
         store = try StateStore(directory: folder.path + "/state", cluster: Self.cluster, options: Self.options, disk: RecordingDisk.unrecorded(folder.path))
         var random = SeededRandom(seed: seed)
@@ -31,15 +32,14 @@ final class StoreHistory {
         step = keepsChanges ? 86_400_000 : 1
         digests[0] = try Self.digest(store)
         try apply(.genesis(.init(clusterName: "test", tokenKey: [UInt8](repeating: 7, count: 32), agency: "ops", system: "admin")))
+        let levels: [Level] = [keepsChanges ? .three : .first, .newest, .oldestServed]
+        try apply(.level(levels[Int(seed % 3)], actor: PrincipalID(2)))
         try change(.agency, ["code": "a"])
         try change(.principal, ["code": "sys", "agency": "a"])
         try change(
             .dataset,
             ["code": "units", "owner": "a", "class": "open", "kind": "codeList", "fields": [["name": "name", "kind": "string", "sensitivity": "public"]]])
-        if keepsChanges {
-            try apply(.level(.three, actor: PrincipalID(2)))
-            try change(.dataset, ["code": "units", "changes": true])
-        }
+        if keepsChanges { try change(.dataset, ["code": "units", "changes": true]) }
         var principal: PrincipalID?, dataset: DatasetID?
         try store.withReadView { view throws(StoreError) in
             principal = view.catalogue.principal(path: "a/sys")?.id
@@ -49,7 +49,7 @@ final class StoreHistory {
         owner = principal
         if hasIndexes { try load(dataset) }
         for turn in 0..<count {
-            if turn == 18, hasIndexes || seed % 3 != 2 { try apply(.level(.newest, actor: PrincipalID(2))) }
+            if turn == 18 { try apply(.level(.newest, actor: PrincipalID(2))) }
             if hasIndexes { try interleave(turn, dataset) }
             let isDelete = random.next() % 4 == 0
             // Large ones live on pages of their own.
