@@ -102,9 +102,6 @@ package final class EngineData {
         }
     }
 
-    /// Raises the state, which begins at the first level, to the newest.
-    func raiseLevel() throws { try feed.apply(.level(.newest, actor: Self.administrator)) }
-
     /// Applies the claims of a node, and has it take up its shares of daily limits.
     func reserveShares(_ keeper: ShareKeeper) throws {
         var keeper: ShareKeeper = keeper
@@ -112,12 +109,11 @@ package final class EngineData {
         guard try keeper.claims().isEmpty else { throw EngineError("a share was not granted") }
     }
 
-    /// From now on the dataset keeps its changes. Needs `raiseLevel`.
+    /// From now on the dataset keeps its changes.
     func keepChanges() throws { try feed.change(.dataset, ["code": "things", "changes": true]) }
 
     /// Adds the dataset `citizens` with an index on `(number, commune)`, and for each commune a system that sees its
     /// citizens under a daily limit. Citizen `n` has the key and number `key(n)`, and lives in commune `n % communes`.
-    /// Needs `raiseLevel`.
     func addCitizens(_ count: Int, communes: Int) throws -> (dataset: DatasetID, systems: [PrincipalID]) {
         let fields: [Document] = ["commune", "number", "name", "address"].map {
             ["name": .string($0), "kind": "string", "sensitivity": $0 == "commune" ? "internal" : "personal"]
@@ -158,7 +154,7 @@ package final class EngineData {
         return (citizens, codes.compactMap { catalogue.principal(role: .consumer, agency: "see", system: $0)?.id })
     }
 
-    /// Adds a system that sees what `filtered` sees, as one of a group's 1,300 members. Needs `raiseLevel`.
+    /// Adds a system that sees what `filtered` sees, as one of a group's 1,300 members.
     func addGroup() throws -> PrincipalID {
         let codes = (0..<1_300).map { "member-\($0)" }
         let systems = codes.map { CatalogueChange(kind: .principal, document: ["code": .string($0), "agency": "see"]) }
@@ -245,6 +241,7 @@ package final class EngineData {
 
         mutating func genesis() throws {
             try apply(.genesis(.init(clusterName: "bench", tokenKey: [UInt8](repeating: 1, count: 32), agency: "ops", system: "admin")))
+            try apply(.level(.newest, actor: EngineData.administrator))
         }
 
         mutating func change(_ kind: ObjectKind, _ document: Document, _ verb: CatalogueChange.Verb = .apply) throws {

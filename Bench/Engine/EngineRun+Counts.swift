@@ -70,11 +70,6 @@ extension EngineRun {
             count("put applied, one to an entry", bounds.put1, try applied(putsPerEntry: 1, counter)),
             count("put applied, one to an entry, in a session with all its answers", bounds.sessionPut, try appliedInSessions(counter)),
         ]
-        try data.raiseLevel()
-        counts += [
-            count("put applied at the newest level, 64 to an entry", bounds.put64, try applied(putsPerEntry: 64, counter)),
-            count("put applied at the newest level, one to an entry", bounds.put1, try applied(putsPerEntry: 1, counter)),
-        ]
         try data.keepChanges()
         counts += [
             count("put applied with its change, 64 to an entry", bounds.changePut64, try applied(putsPerEntry: 64, counter)),
