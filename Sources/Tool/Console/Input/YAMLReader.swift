@@ -14,7 +14,11 @@ package enum YAMLReader {
 
     /// The file's documents. A list stands for its elements.
     package static func documents(_ bytes: [UInt8], file: String) throws(InputError) -> [Part] {
-        guard let text = String(validating: bytes, as: UTF8.self) else { throw InputError(file: file, "the text is not UTF-8") }
+        guard let text = String(validating: bytes, as: UTF8.self) else {
+            let valid = bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
+                .prefix { String(validating: $0, as: UTF8.self) != nil }
+            throw InputError(file: file, line: valid.count + 1, "the text is not UTF-8")
+        }
         var nodes: [Node] = []
         do {
             let parser = try Parser(yaml: text)
