@@ -17,8 +17,9 @@ struct World {
     ]
 
     /// Systems `a/sys` (the owner's), `b/sys` and `b/other` of another agency, `c/sys` of a third; a gateway and an administrator of `a`.
-    init(sharing: String = "sharedOnRequest") throws {
+    init(sharing: String = "sharedOnRequest", level: Level = .newest) throws {
         _ = catalogue.genesis(clusterName: "test", tokenKey: [], administratorAgency: "ops", administrator: "admin", at: LogIndex(1))
+        catalogue.raise(to: level, at: LogIndex(1))
         for agency in ["a", "b", "c"] { try change(.agency, ["code": .string(agency)]) }
         for (agency, code, role) in [
             ("a", "sys", "consumer"), ("b", "sys", "consumer"), ("b", "other", "consumer"), ("c", "sys", "consumer"), ("a", "gate", "gateway"),
@@ -30,8 +31,13 @@ struct World {
         try share(as: sharing)
     }
 
+    /// Deletes the fields that are not among `fields`.
     mutating func share(as sharing: String, owner: String = "a", fields: [Document] = World.fields) throws {
-        try change(.dataset, ["code": "d", "owner": .string(owner), "class": .string(sharing), "fields": .array(fields)])
+        let kept = fields.flatMap { [$0["name"], $0["renamedFrom"]] }
+        let removed = (catalogue.dataset(code: "d")?.schema.fields ?? []).map { Document.string($0.name) }.filter { !kept.contains($0) }
+        try change(
+            .dataset,
+            ["code": "d", "owner": .string(owner), "class": .string(sharing), "fields": .array(fields), "removed": .array(removed)])
     }
 
     mutating func change(_ kind: ObjectKind, _ document: Document, verb: CatalogueChange.Verb = .apply) throws {

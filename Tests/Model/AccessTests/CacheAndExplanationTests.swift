@@ -39,7 +39,7 @@ import Testing
         #expect(cache.plan(principal: who, dataset: DatasetID(999), in: world.catalogue, at: World.now) == nil)
         try world.change(.principal, ["code": "sys", "agency": "b", "active": false])
         #expect(cache.plan(principal: who, dataset: what, in: world.catalogue, at: World.now) == nil)
-        try world.change(.principal, ["code": "sys", "agency": "b"])
+        try world.change(.principal, ["code": "sys", "agency": "b"], verb: .activate)
         #expect(cache.plan(principal: who, dataset: what, in: world.catalogue, at: World.now)?.visible == mask(1))
     }
 
@@ -77,7 +77,6 @@ import Testing
 
     @Test func aWriterIsWarnedOfAUniqueFieldUntilItMayProbe() throws {
         var world = try world()
-        world.catalogue.raise(to: .three, at: LogIndex(50))
         try world.change(.dataset, ["code": "d", "indexes": [["fields": ["health"], "unique": ["health"]]]])
         #expect(try explain(world)["warnings"]?.array?.map { $0.string?.hasPrefix("field health is unique") } == [true])
         #expect(try explain(world, "c/sys")["warnings"] == [])

@@ -9,12 +9,6 @@ import Testing
 @Suite struct ConsentTests {
     private static let condition: String = "district = $principal.district"
 
-    private func world(_ sharing: String = "sharedOnRequest") throws -> World {
-        var world = try World(sharing: sharing)
-        world.catalogue.raise(to: .newest, at: LogIndex(50))
-        return world
-    }
-
     private func risks(
         _ kind: ObjectKind, _ document: Document, in world: World, isFilled: Bool = true, valued: FieldMask = .none
     ) throws -> [String] {
@@ -30,7 +24,7 @@ import Testing
     }
 
     @Test func aDatasetNeedsConsentOnlyWithRecords() throws {
-        var world = try world()
+        var world = try World()
         try world.change(.dataset, dataset("indexes", [["fields": ["open"], "unique": ["open"]]]))
         try world.change(.dataset, dataset("keySensitivity", "public"))
         let lowered = World.fields.map { $0["name"] == "health" ? ["name": "health", "sensitivity": "personal"] : $0 }
@@ -54,7 +48,7 @@ import Testing
     }
 
     @Test func whatNarrowsOrAddsNeedsNone() throws {
-        var world = try world("open")
+        var world = try World(sharing: "open")
         try world.change(.dataset, dataset("indexes", [["fields": ["open", "inner"], "unique": ["open", "inner"]]]))
         let more: Document = .array(World.fields + [["name": "new", "kind": "string", "sensitivity": "public"]])
         let stricter: Document = [["fields": ["open"], "unique": ["open"]]]
@@ -64,7 +58,7 @@ import Testing
     }
 
     @Test func aFieldOfAConditionStaysUntilItsAgreementsAreOver() throws {
-        var world = try world()
+        var world = try World()
         try world.agree("g1", where: Self.condition)
         try world.agree("g2", where: Self.condition, state: "suspended")
         try world.agree("g3", where: Self.condition, until: 5)
@@ -80,7 +74,7 @@ import Testing
         ("=", ["219", "213"], true), ("=", [], false), ("<>", ["219", "213"], false), ("<>", ["213"], true),
     ])
     func attributesNameTheDecisionsThatTheyWiden(comparison: String, values: [String], widens: Bool) throws {
-        var world = try world()
+        var world = try World()
         for code in ["decided", "filed"] { try world.agree(code, where: "district \(comparison) $principal.district") }
         world.decide("decided")
         let attributes: Document = ["district": .array(values.map { .string($0) })]
@@ -91,7 +85,7 @@ import Testing
     }
 
     @Test func aPrincipalThatIsMadeAgainBringsNoAttributesUnasked() throws {
-        var world = try world()
+        var world = try World()
         try world.agree("g", where: Self.condition, consumer: nil, agency: "b")
         world.decide("g")
         try world.change(.principal, ["agency": "b", "code": "sys"], verb: .delete)
@@ -101,9 +95,9 @@ import Testing
 
     @Test func aPostNeedsConsentWhereThereAreRecordsAndItsPrincipalExists() throws {
         func post(_ code: Document) -> Document { ["agency": "a", "code": code, "steward": true, "clerk": true] }
-        #expect(try risks(.principal, post("sys"), in: world()) == ["it becomes a steward", "it becomes a clerk"])
-        #expect(try risks(.principal, post("sys"), in: world(), isFilled: false) == [])
-        #expect(try risks(.principal, post("new"), in: world()) == [])
+        #expect(try risks(.principal, post("sys"), in: World()) == ["it becomes a steward", "it becomes a clerk"])
+        #expect(try risks(.principal, post("sys"), in: World(), isFilled: false) == [])
+        #expect(try risks(.principal, post("new"), in: World()) == [])
     }
 }
 

@@ -104,10 +104,10 @@ import Testing
             difference.nameStoppedWriters(from: old, to: world.catalogue, at: World.now)
             return difference.lines.filter { $0.effect == .stopsWrites }
         }
-        let detail = "can no longer put or delete records: it lacks new"
+        let detail = "can still add and update records, but no longer replace or delete them: it lacks new"
         #expect(lines() == ["g0", "g1"].map { .init("~ agreement \($0)", .stopsWrites, detail: detail) })
         // One that is widened by the same change of the catalogue goes on.
-        try world.agree("g0", ["get", "write"], ["*"])
+        try world.agree("g0", ["get", "write"], world.dataset.schema.fields.map(\.name))
         #expect(lines().map(\.change) == ["~ agreement g1"])
         try world.change(.agreement, ["code": "g1"], verb: .revoke)
         #expect(lines().isEmpty, "it is not the field that stops it")
@@ -129,7 +129,6 @@ import Testing
         var world = try World(sharing: some(["sharedOnRequest", "open"], &random))
         try world.agree("g0", ["get", "scan"], ["open", "inner"], where: "district = $principal.district")
         try world.agree("g1", ["get"], ["person"], consumer: nil, agency: "b", state: "suspended")
-        world.catalogue.raise(to: .completedDocuments, at: LogIndex(50))
         var applied = 0
         for step in 0..<60 {
             let change = change(&random)

@@ -26,7 +26,6 @@ import Testing
 
     @Test(arguments: [ObjectKind.dataset, .agreement]) func aPauseBeginsByTheClocks(_ kind: ObjectKind) throws {
         var world = try World()
-        world.catalogue.raise(to: .newest, at: LogIndex(100))
         try world.agree()
         let pause = Pause(
             from: LogTime(milliseconds: 2_000_000), until: LogTime(milliseconds: 3_000_000),

@@ -17,7 +17,6 @@ import Testing
 
     @Test func indexesThatAreAddedDroppedOrKeptAreNamed() throws {
         var world = try World()
-        world.catalogue.raise(to: .three, at: LogIndex(50))
         #expect(try lines(&world, ["indexes": [["fields": ["fold(open)"]]]]) == ["+ index (fold(open))"])
         #expect(try lines(&world, [:]) == ["= indexes"])
         let changed = try lines(&world, ["indexes": [["fields": ["open", "person"], "unique": ["open"]]]])
@@ -26,7 +25,6 @@ import Testing
 
     @Test func aReplacedIndexIsSaidToStay() throws {
         var world = try World()
-        world.catalogue.raise(to: .four, at: LogIndex(50))
         func details(_ fields: Document) throws -> [String] {
             let old = world.catalogue
             let document: Document = ["code": "d", "indexes": [["fields": fields, "unique": ["open"]]]]
@@ -40,8 +38,7 @@ import Testing
     }
 
     @Test func anIndexAndItsTwinHaveOneLine() throws {
-        var world = try World()
-        world.catalogue.raise(to: .three, at: LogIndex(50))
+        var world = try World(level: .three)
         func changes(_ indexes: Document) throws -> [String] {
             let old = world.catalogue
             let document: Document = ["code": "d", "indexes": indexes]
@@ -49,7 +46,7 @@ import Testing
             return CatalogueDifference(result, from: old, to: world.catalogue, at: World.now).lines.map(\.change)
         }
         _ = try changes([["fields": ["fold(open)"]]])
-        world.catalogue.raise(to: .four, at: LogIndex(60))
+        world.catalogue.raise(to: .newest, at: LogIndex(60))
         #expect(world.catalogue.addTwins(at: LogIndex(60)).count == 1)
         #expect(try changes([["fields": ["fold(open)"]]]) == [])
         #expect(try changes([]) == ["- index (fold(open))"])
@@ -57,7 +54,6 @@ import Testing
 
     @Test func theExplanationNamesTheFieldThatLacksProbe() throws {
         var world = try World()
-        world.catalogue.raise(to: .three, at: LogIndex(50))
         try world.agree("w", ["write", "probe"], ["open"])
         _ = try lines(&world, ["indexes": [["fields": ["open", "person"], "unique": ["open", "person"]]]])
         let document = Explanation.document(
@@ -67,7 +63,6 @@ import Testing
 
     @Test func aUniqueIndexNamesTheAgreementsThatItStops() throws {
         var world = try World()
-        world.catalogue.raise(to: .three, at: LogIndex(50))
         try world.agree("puts", ["get", "write"], ["*"])
         try world.agree("elsewhere", ["write"], ["open"])
         try world.agree("suspended", ["write"], ["*"], state: "suspended")
@@ -82,7 +77,6 @@ import Testing
 
     @Test func anAgreementThatAUniqueIndexStopsIsNamedOnce() throws {
         var world = try World()
-        world.catalogue.raise(to: .three, at: LogIndex(50))
         let withoutIndex = world.catalogue
         _ = try lines(&world, ["indexes": [["fields": ["person"], "unique": ["person"]]]])
         try world.agree("w", ["get"], ["*"])

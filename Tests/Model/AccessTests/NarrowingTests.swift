@@ -59,7 +59,6 @@ import Testing
     @Test(arguments: 1...10) func noApprovalGrantsMoreThanWasProposedOrApprovedBefore(seed: UInt64) throws {
         var random = SeededRandom(seed: seed)
         var start = try World()
-        start.catalogue.raise(to: .newest, at: LogIndex(1))
         try start.change(.dataset, ["code": "d", "listed": true, "about": ["source": "s"]])
         for agency: Document in ["a", "b"] {
             try start.change(.principal, ["agency": agency, "code": "sys", "steward": true])

@@ -16,7 +16,6 @@ import Testing
     /// `b/sys` has the agreement `g`.
     private func world(_ sharing: String, pausing kinds: ObjectKind...) throws -> World {
         var world = try World(sharing: sharing)
-        world.catalogue.raise(to: .newest, at: LogIndex(100))
         try world.agree("g", ["get", "write"], ["person"])
         var (dataset, agreement) = (world.dataset, try #require(world.catalogue.agreement(code: "g")))
         if kinds.contains(.dataset) { dataset.pauses.set(Self.pause, at: .zero) }

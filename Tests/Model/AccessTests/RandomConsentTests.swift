@@ -142,7 +142,6 @@ private struct RandomFiles {
 
     mutating func world() throws -> World {
         var world = try World(sharing: some(["sharedOnRequest", "sharedOnRequest", "sharedByDefault", "open"]))
-        world.catalogue.raise(to: .newest, at: LogIndex(50))
         try world.change(.group, ["code": "all", "members": ["c"]])
         try world.agree("g0", ["get", "scan"], ["person"], where: some(Self.conditions).string)
         try world.agree("g1", ["get", "write"], ["open", "inner", "person", "district"], consumer: nil, agency: "c")

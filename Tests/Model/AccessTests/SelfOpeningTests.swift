@@ -79,7 +79,6 @@ import Testing
     /// A writer whose right has the same condition writes only what it sees anyway.
     @Test func whoWritesByTheSameConditionOpensNothing() throws {
         var world = try World()
-        world.catalogue.raise(to: .completedDocuments, at: LogIndex(50))
         try world.agree("own", ["get", "write"], ["*"], where: "district = $principal.district")
         #expect(findings(world).isEmpty)
         try world.agree("read", ["scan"], ["person"], where: "district = $principal.district")

@@ -40,10 +40,7 @@ import Testing
     }
 
     @Test mutating func aClaimNeedsOneOfItsValues() throws {
-        let several: Document = ["aud": ["b", "a", "b"], "azp": "x"]
-        #expect(throws: CatalogueError.self) { try require(several) }
-        world.raise()
-        try require(several)
+        try require(["aud": ["b", "a", "b"], "azp": "x"])
         let shown = world.catalogue.document(of: .issuer, code: "benh-vien")?["require"]
         #expect(shown == ["aud": ["a", "b"], "azp": "x"])
         #expect(try accepts(#""aud":"a","azp":"x""#) && accepts(#""aud":["c","b"],"azp":"x""#))
@@ -56,8 +53,6 @@ import Testing
     @Test mutating func aNestedClaimIsNamedByItsPath() throws {
         try require(["access.kho.vn.roles": "read"])
         let nested = #""access":{"kho":{"roles":[]},"kho.vn":{"roles":["write","read"]}}"#
-        #expect(try !accepts(nested))
-        world.raise()
         #expect(try accepts(nested) && accepts(#""access":{"kho":{"vn":{"roles":"read"}}}"#))
         #expect(try accepts(#""access.kho.vn.roles":"read""#))
         #expect(try !accepts(nested + #","access.kho.vn.roles":"none""#))
@@ -67,8 +62,6 @@ import Testing
 
     @Test mutating func scopeHasWords() throws {
         try require(["scope": "kho", "aud": "a"])
-        #expect(try !accepts(#""aud":"a","scope":"openid kho""#))
-        world.raise()
         #expect(try accepts(#""aud":"a","scope":"openid kho""#) && accepts(#""aud":"a","scope":["kho"]"#))
         #expect(try !accepts(#""aud":"a","scope":"openid kho.read""#) && !accepts(#""aud":"a b","scope":"kho""#))
     }

@@ -86,7 +86,7 @@ struct World {
     init() throws {
         _ = catalogue.genesis(
             clusterName: "test", tokenKey: [], administratorAgency: "ops", administrator: "admin", at: LogIndex(1))
-        catalogue.raise(to: .completedDocuments, at: LogIndex(2))
+        catalogue.raise(to: .newest, at: LogIndex(2))
         for object in Vectors.shared.catalogue {
             guard case let .object(members) = object.document else { continue }
             let kind = try #require(members.first { $0.name == "kind" }?.value.string.flatMap { ObjectKind(name: $0) })
@@ -97,11 +97,6 @@ struct World {
     mutating func change(_ kind: ObjectKind, _ document: Document, verb: CatalogueChange.Verb = .apply) throws {
         index += 1
         _ = try catalogue.apply(CatalogueChange(verb: verb, kind: kind, document: document), at: LogIndex(index + 1))
-    }
-
-    mutating func raise() {
-        index += 1
-        catalogue.raise(to: .newest, at: LogIndex(index + 1))
     }
 
     func principal(_ path: String) throws -> PrincipalID { try #require(catalogue.principal(path: path), "\(path)").id }
