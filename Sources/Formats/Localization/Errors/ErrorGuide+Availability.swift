@@ -39,11 +39,13 @@ extension ErrorGuide {
                 "The nodes elect a leader, which takes less than a second.",
                 "The node that was asked rebuilds its damaged state.",
                 "The request can show personal data, and the query node cannot write its disclosure log.",
+                "The cluster has data of an older release, and its level has not been raised.",
             ],
             remedies: [
                 "See which nodes do not answer: `kho cluster status`.",
                 "Start khod on these nodes: `systemctl start khod`.",
                 "Nodes of `kho start` are no services: run that command again.",
+                "After an upgrade of all nodes, run `kho cluster upgrade`.",
             ],
             hint: "kho cluster status",
             overHTTP: HTTPAdvice.retryLater),

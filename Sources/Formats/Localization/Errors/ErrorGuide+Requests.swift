@@ -207,10 +207,7 @@ extension ErrorGuide {
             3008, "the dataset does not keep its changes",
             causes: ["The dataset does not say `changes: true`."],
             remedies: [
-                """
-                Ask the dataset's owner to add `changes: true` to its file and run `kho apply`. That needs cluster \
-                level 3.
-                """,
+                "Ask the dataset's owner to add `changes: true` to its file and run `kho apply`.",
                 "Until then, read the whole dataset with `kho export`.",
             ],
             hint: "kho export to read the whole dataset, or ask its owner to set changes: true",
