@@ -87,16 +87,16 @@ import Testing
     }
 
     /// Whole records need the right to write every field: who had it loses it by a new one.
-    @Test func aNewFieldNamesTheAgreementsThatItStops() throws {
+    @Test(arguments: [false, true]) func aNewFieldNamesTheAgreementsThatItStops(isRequired: Bool) throws {
         var world = try World()
         try world.agree("g0", ["get", "write"], ["*"])
         try world.agree("g1", ["write"], ["*"], consumer: nil, agency: "c")
         try world.agree("g2", ["write"], ["open"], consumer: "b/other")
         try world.agree("g3", ["write"], ["*"], consumer: "b/other", state: "suspended")
         let old = world.catalogue
+        let field: Document = ["name": "new", "kind": "string", "sensitivity": "public", "required": .bool(isRequired)]
         let document: Document = [
-            "code": "d", "owner": "a", "class": "sharedOnRequest",
-            "fields": .array(World.fields + [["name": "new", "kind": "string", "sensitivity": "public"]]),
+            "code": "d", "owner": "a", "class": "sharedOnRequest", "fields": .array(World.fields + [field]),
         ]
         let result = try world.catalogue.apply(.init(kind: .dataset, document: document), at: LogIndex(90))
         func lines() -> [CatalogueDifference.Line] {
@@ -104,7 +104,10 @@ import Testing
             difference.nameStoppedWriters(from: old, to: world.catalogue, at: World.now)
             return difference.lines.filter { $0.effect == .stopsWrites }
         }
-        let detail = "can still add and update records, but no longer replace or delete them: it lacks new"
+        let detail =
+            isRequired
+            ? "can no longer put or delete records: it lacks new"
+            : "can still add and update records, but no longer replace or delete them: it lacks new"
         #expect(lines() == ["g0", "g1"].map { .init("~ agreement \($0)", .stopsWrites, detail: detail) })
         // One that is widened by the same change of the catalogue goes on.
         try world.agree("g0", ["get", "write"], world.dataset.schema.fields.map(\.name))
