@@ -22,7 +22,7 @@ extension ProcessTests {
         try old.cluster.command(["node", "backup-key", key])
         try await stopInMidBuild(old)
         try old.cluster.command(["node", "backup", "n1", backup])
-        #expect(try await index(of: old)?["entries"] == 512)
+        #expect(try await index(of: old)?["state"] == "building")
         old.cluster.killAll()
 
         try new.cluster.command([
@@ -41,7 +41,7 @@ extension ProcessTests {
         #expect(!(verify.output + verify.errors).contains("shelf-"))
     }
 
-    /// Forms the cluster with 2,000 records. Their index has its first step, and waits for space.
+    /// Forms the cluster with 2,000 records. Their index is declared, and waits for space.
     private func stopInMidBuild(_ small: SmallCluster) async throws {
         let (catalogue, file) = (small.folder + "/shelves.yaml", small.folder + "/shelves.csv")
         try small.cluster.makeConsumer(agency: "a1", system: "s1", name: "s1")

@@ -32,6 +32,9 @@ enum ReplicaMessage: Equatable, Sendable {
     case stepQuestion(LogPosition)
     /// The sender has applied the step at this index.
     case stepReport(LogIndex)
+    /// The leader asks whether the receiver has prepared this index. Only one that has answers. From level 8 on.
+    case buildQuestion(index: UInt32)
+    case buildReport(index: UInt32)
     /// Asks a voter for its wall clock. `askedAt`: the sender's monotonic clock.
     case clockQuestion(askedAt: Int64)
     /// `wall`: milliseconds since 1970.
@@ -133,6 +136,12 @@ enum ReplicaMessage: Equatable, Sendable {
         case let .stepReport(index):
             out.write(UInt8(13))
             out.write(index.rawValue)
+        case let .buildQuestion(index):
+            out.write(UInt8(28))
+            out.write(index)
+        case let .buildReport(index):
+            out.write(UInt8(29))
+            out.write(index)
         }
         return out.bytes
     }
@@ -178,6 +187,8 @@ enum ReplicaMessage: Equatable, Sendable {
             case 25: return .spaceQuestion(LogIndex(try reader.readUInt64()))
             case 26: return .spaceRefusal(bytes: try reader.readByteCount())
             case 27: return .vitals(try VitalsReport(from: &reader))
+            case 28: return .buildQuestion(index: try reader.readUInt32())
+            case 29: return .buildReport(index: try reader.readUInt32())
             default: throw .invalid(at: 0, "unknown kind of message between replicas")
             }
         }

@@ -61,6 +61,13 @@ extension WriteTransaction {
         return unsafe _overrideLifetime(span(of: value), borrowing: self)
     }
 
+    /// Whether the key is above all others. If so, `set` appends it and the ascending keys after it.
+    package borrowing func isBeyondLast(_ database: Database, _ key: borrowing RawSpan) throws(LMDBError) -> Bool {
+        unsafe kept.isAtEnd = false
+        _ = try unsafe find(database, key)
+        return unsafe kept.isAtEnd
+    }
+
     /// Sets the key's value by the kept cursor. Keys that were looked up behind all others fill their leaves: without `MDB_APPEND` LMDB leaves each an entry short, six records of 512 bytes
     /// where seven have room.
     package mutating func set(_ database: Database, _ key: borrowing RawSpan, _ value: borrowing RawSpan) throws(LMDBError) {

@@ -93,8 +93,9 @@ package final class SnapshotSource: @unchecked Sendable {
         let reader = try lmdb { () throws(LMDBError) in try Reader(environment) }
         self.reader = reader
         let state = try AppliedState.read(reader.transaction, generation.databases)
-        var entries = 0
-        for database in generation.databases.all {
+        // The tree of the indexes may also hold `LocalEntries`.
+        var entries = Int(clamping: try SummedDatabase.indexes.statistics(reader.transaction, generation.databases).records)
+        for database in generation.databases.all where database != generation.databases[.indexes] {
             entries += try lmdbBorrowing(reader.transaction) { transaction throws(LMDBError) in try transaction.count(database) }
         }
         let membership = try AppliedState.readMembership(reader.transaction, generation.databases)
@@ -139,12 +140,17 @@ package final class SnapshotSource: @unchecked Sendable {
     private func fill(_ transaction: borrowing ReadTransaction, _ out: inout ByteWriter) throws(StoreError) {
         let summed = SummedDatabase(number: database), current = generation.databases.all[database]
         let checked = header.level.checksEverything ? generation.databases.checked.first { $0.unchecked == current } : nil
+        let local = summed == .indexes ? try LocalEntries(transaction, generation.databases) : nil
         do {
             // Its `pageDamage` is no reason to refuse a backup whose checksums and digests fit.
             var cursor = try transaction.bulkCursor(current, named: Databases.names[database], monitor)
             var more: Bool
             if let after { more = try cursor.seek((after + [0]).span.bytes) } else { more = try cursor.first() }
             while more {
+                if local?.contains(cursor.key, cursor.value) == true {
+                    more = try cursor.next()
+                    continue
+                }
                 out.write(UInt8(database))
                 let key = cursor.key.withUnsafeBytes { [UInt8]($0) }
                 if database == Databases.recordsPlace { try Self.verify(key, cursor.value) }

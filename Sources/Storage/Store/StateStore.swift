@@ -190,10 +190,6 @@ package final class StateStore: Sendable {
     package func stage(_ entries: [LogEntry]) throws(StoreError) -> [CommandOutcome?] {
         guard !entries.isEmpty else { return [] }
         let writer = current.withLock { $0.writer }
-        // A hint ends a portion of the apply lane.
-        if let hint = HintPrefetch.hint(in: entries[entries.count - 1]) {
-            try? withReadView { view throws(StoreError) in writer.prefetch.fetch(hint, view) }
-        }
         do throws(StoreError) { return try writer.apply(entries) } catch { throw named(error) }
     }
 

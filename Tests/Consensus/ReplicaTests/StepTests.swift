@@ -119,21 +119,6 @@ import Testing
         for _ in 0..<10 { try #require(isApplied(try begin(at: leader, of: cluster))) }
     }
 
-    @Test func noHintFollowsAnErasureThatItsBuilderMayNotHaveSeen() throws {
-        let (cluster, leader) = try cluster()
-        let opening = IndexHint(index: 4_000), key = Array("k".utf8)
-        var hint = opening
-        hint.append(key.span.bytes)
-        func takes(_ hint: IndexHint) throws -> Bool { isApplied(try begin(.indexHint(hint), at: leader, of: cluster)) }
-        #expect(try !takes(hint) && takes(opening))
-        try cluster.apply(try cluster.put("k", at: leader), at: query)
-        #expect(try takes(hint))
-        guard case var .write(erasure) = try cluster.delete("k", at: leader) else { unreachable("no write") }
-        erasure.operations = [.erasure(of: key, in: erasure.operations[0].dataset)]
-        try cluster.apply(.write(erasure), at: query)
-        #expect(try !takes(hint) && takes(opening) && takes(hint))
-    }
-
     @Test func aStepThatWaitsIsRefusedWhenItsLeaderStops() throws {
         let (cluster, leader) = try cluster()
         let waiting = try stall(cluster, leader)

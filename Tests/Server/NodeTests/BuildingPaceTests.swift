@@ -15,7 +15,7 @@ import Testing
     }
 
     @Test func anIdleClusterProposesNoStepBeforeOrAfterABuild() async throws {
-        try await BuildingPair.run(records: 600) { pair in
+        try await BuildingPair.run(records: 600, level: .seven) { pair in
             pair.builder.start()
             #expect(try await stepsAtRest(pair) == 0)
             try await pair.index(fields: 1)
@@ -37,12 +37,13 @@ import Testing
         }
     }
 
-    @Test func aBuildTakesOneRoundForEachEightHintsAndTwoMore() async throws {
+    @Test func eachNodeBuildsAnIndexWithoutSteps() async throws {
         try await BuildingPair.run(records: 4_000) { pair in
             try await pair.index(fields: 2)
             pair.builder.start()
             try await pair.untilBuilt()
-            #expect(try await stepsAtRest(pair) == 6)
+            #expect(try await stepsAtRest(pair) == 0)
+            #expect(pair.network.prepared.withLock { $0.count } == 2, "the leader has waited for the query node")
         }
     }
 }

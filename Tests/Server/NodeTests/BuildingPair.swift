@@ -19,6 +19,8 @@ final class BuildingPair {
         let messages = Atomic(0)
         /// The rounds of steps that the leader has applied: it asks the members about each.
         let steps = Mutex<Set<LogIndex>>([])
+        /// The indexes that the query node has reported as prepared.
+        let prepared = Mutex<Set<UInt32>>([])
     }
 
     private struct Link: ReplicaTransport {
@@ -29,6 +31,9 @@ final class BuildingPair {
             if node == NodeID(1) { network.messages.add(1, ordering: .relaxed) }
             if case .stepQuestion(let step)? = try? ReplicaMessage(decoding: bytes) {
                 network.steps.withLock { _ = $0.insert(step.index) }
+            }
+            if case .buildReport(let index)? = try? ReplicaMessage(decoding: bytes) {
+                network.prepared.withLock { _ = $0.insert(index) }
             }
             return network.replicas.withLock { $0[other] }?.receive(bytes, from: node) ?? false
         }
@@ -62,9 +67,10 @@ final class BuildingPair {
             options: LogOptions(segmentBytes: 4 << 20, lowSpaceBytes: 1))
         var options = ReplicaOptions(node: node)
         options.isWaitedFor = node == NodeID(2)
-        let members = [NodeID(1), NodeID(2)].map {
+        var members = [NodeID(1), NodeID(2)].map {
             Membership.Member(id: $0, name: "n\($0)", peerAddress: "", adminAddress: "", incarnation: Incarnation(1))
         }
+        members[1].clientAddress = "q:1"
         options.firstMembership = Membership(members: members, voters: [NodeID(1)])
         (options.tickMilliseconds, options.heartbeatTicks, options.electionTicks) = (10, 3, 100)
         let replica = try Replica(
@@ -75,12 +81,12 @@ final class BuildingPair {
     }
 
     /// Runs the body on a pair with the open dataset `d`, whose fields are `f0` to `f7`, and so many records.
-    static func run(records: Int, _ body: (BuildingPair) async throws -> Void) async throws {
+    static func run(records: Int, level: Level = .newest, _ body: (BuildingPair) async throws -> Void) async throws {
         let pair = try BuildingPair()
         for replica in [pair.storage.replica, pair.query.replica] { replica.start() }
         var problem: (any Error)?
         do {
-            try await pair.fill(records)
+            try await pair.fill(records, level)
             try await body(pair)
         } catch { problem = error }
         pair.builder.stop()
@@ -113,10 +119,10 @@ final class BuildingPair {
 
     var dataset: DatasetID { get throws { try #require(try catalogue.dataset(code: "d")).id } }
 
-    private func fill(_ records: Int) async throws {
+    private func fill(_ records: Int, _ level: Level) async throws {
         let key = [UInt8](repeating: 1, count: 32)
         try await apply(.genesis(.init(clusterName: "thu", tokenKey: key, agency: "ops", system: "admin")))
-        try await apply(.level(.newest, actor: PrincipalID(2)))
+        try await apply(.level(level, actor: PrincipalID(2)))
         try await change(.principal, ["code": "sys", "agency": "ops"])
         let fields: [Document] = (0..<8).map { ["name": .string("f\($0)"), "kind": "int64", "sensitivity": "public"] }
         try await change(.dataset, ["code": "d", "owner": "ops", "class": "open", "fields": .array(fields)])

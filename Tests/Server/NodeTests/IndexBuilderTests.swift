@@ -156,13 +156,13 @@ import Testing
                 }
             }
             let indexes = try life.indexes()
-            #expect(indexes == ["b building \(Limits.indexStepRecords)"])
+            #expect(indexes == ["b building 0"])
         }
         try await live(temporary.path) { life in
             let before = life.store.applied.position.index.rawValue
             try await life.wait("the second index") { try life.indexes() == ["b ready 3000"] }
-            // Seven hints, one round of steps, and the new leader's entry and the log's time.
-            #expect(life.store.applied.position.index.rawValue - before < 23)
+            // The entry that makes it ready, the new leader's entry, and the log's time.
+            #expect(life.store.applied.position.index.rawValue - before < 9)
         }
     }
 }

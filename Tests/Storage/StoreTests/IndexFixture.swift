@@ -52,7 +52,8 @@ extension Fixture {
     func finishSteps() throws -> Int {
         var steps = 0
         while let index = try nextWork() {
-            try apply(.indexStep(index: index))
+            let isDeclared = try store.withReadView { view throws(StoreError) in try view.isDeclared(index) }
+            try apply(isDeclared ? .indexReady(index) : .indexStep(index: index))
             steps += 1
             invariant(steps < 100, "steps make no progress")
         }

@@ -79,6 +79,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - A member that was withdrawn from one agreement waits in the next, and letters about members stay with them.
     /// - Query nodes reserve shares of daily limits.
     /// - Every dataset keeps the time of its last change.
+    /// - Each node builds an index itself, and unique checks begin when it is ready.
     /// - A cluster that may have forgotten a withdrawal is closed.
     package static let eight = Level(rawValue: 8)
 

@@ -12,8 +12,6 @@ extension Limits {
     package static let indexStepRecords = 512, indexStepBytes = 1 << 20
     /// Steps that the leader proposes together. Two such rounds are in flight at most.
     package static let indexRoundSteps: Int = 8
-    /// Bytes of entries that the leader sorts at a time for a build.
-    package static let indexRunBytes: Int = 96 << 20
     /// Ranges of an index that one request reads.
     package static let indexRanges = 1_024
     /// Groups in one answer to COUNT.

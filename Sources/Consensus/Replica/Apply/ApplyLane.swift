@@ -1,5 +1,4 @@
 import Core
-import Cryptography
 import Raft
 import Store
 import Synchronization
@@ -24,22 +23,23 @@ final class ApplyLane: LaneWork {
     private static let importBytes: Int = 1 << 20
 
     private let lane: Lane<Item>
-    private let context: ReplicaContext
+    let context: ReplicaContext
     private let checkpoints: CheckpointLane
-    private var machine: any StateMachine { context.machine }
-    private var options: ReplicaOptions { context.options }
+    var machine: any StateMachine { context.machine }
+    var options: ReplicaOptions { context.options }
     private var host: ReplicaHost { context.host }
     private let index: Atomic<UInt64>
     private let waiters: LaneOwned<ApplyWaiters>
     private let waiting = Atomic(0)
-    private let isDamaged: LaneOwned<Bool>
+    let isDamaged: LaneOwned<Bool>
     private let unseen: LaneOwned<Unseen>
     private let backlog = LaneOwned(ApplyBacklog())
     private var isStalled: Bool { backlog.value.retryAt != nil }
     private let space: LaneOwned<SpaceKeeper>
+    private let indexes: LaneOwned<IndexWorker>
     private let imports = LaneOwned(ImportMemory())
     /// The thread that takes a long digest, and the index that it is of; that is nil once the state has been replaced.
-    private let digesting: LaneOwned<(thread: NamedThread, index: LogIndex?)?> = LaneOwned(nil)
+    let digesting: LaneOwned<(thread: NamedThread, index: LogIndex?)?> = LaneOwned(nil)
     /// When somebody wanted to see what is committed last, in nanoseconds.
     private let lookedFor = Atomic<UInt64>(0)
 
@@ -52,6 +52,7 @@ final class ApplyLane: LaneWork {
         isDamaged = LaneOwned(machine.damage != nil)
         unseen = LaneOwned(Unseen(after: machine.applied))
         space = LaneOwned(SpaceKeeper(context, checkpoints: checkpoints))
+        indexes = LaneOwned(IndexWorker(context, checkpoints: checkpoints))
         index = Atomic(machine.applied.position.index.rawValue)
     }
 
@@ -128,8 +129,10 @@ final class ApplyLane: LaneWork {
 
     private var pause: LanePause {
         let expiry = MonotonicTime(nanoseconds: host.now().nanoseconds + Self.expiryNanoseconds)
-        return .until(unseen.value.isEmpty ? backlog.value.retryAt ?? expiry : min(expiry, deadline))
+        return .until(min(indexWorkDue ?? expiry, unseen.value.isEmpty ? backlog.value.retryAt ?? expiry : min(expiry, deadline)))
     }
+
+    private var indexWorkDue: MonotonicTime? { isDamaged.value || isStalled ? nil : indexes.value.due }
 
     /// When the open transaction ends. Each entry of an index copies a page of its own, unless many share one.
     private var deadline: MonotonicTime {
@@ -176,6 +179,9 @@ final class ApplyLane: LaneWork {
         if waiters.value.expectIndexes || host.now() >= deadline { try writing(commit) } else if waiters.value.expectOutcomes { try writing(apply) }
         if let retryAt = backlog.value.retryAt, host.now() >= retryAt { try catchUp() }
         waiters.value.passed(appliedIndex)
+        guard let due = indexWorkDue, host.now() >= due else { return }
+        try writing(commit)
+        if indexWorkDue != nil { try writing { () throws(StoreError) in try judging { () throws(StoreError) in try indexes.value.work() } } }
     }
 
     /// Writes to the state, unless it waits for space. A lack of space is no error.
@@ -332,33 +338,6 @@ final class ApplyLane: LaneWork {
             guard error.isDamage, context.standing.hasOthers else { throw error }
             try takeOutOfService("\(error)")
             return nil
-        }
-    }
-
-    /// The last of the marks at which states are compared.
-    private func mark(_ time: LogTime) -> Int64 { time.milliseconds / options.comparisonMilliseconds }
-
-    /// Whether so many marks follow that nobody remembers the entry's any more: who catches up does not stop at each.
-    private func isPast(_ entry: LogEntry, _ newest: Int64) -> Bool { newest - mark(entry.time) >= Int64(StateComparison.marksMax) }
-
-    /// Whether other nodes or an archive will compare them.
-    private var takesDigests: Bool { context.standing.hasOthers || options.isArchived }
-
-    /// Tells what the state is at a mark. Every node does so at the same index, however it takes entries together.
-    private func digest() throws(StoreError) {
-        let index = machine.applied.position.index
-        guard index > LogIndex(0), !isDamaged.value, takesDigests, digesting.value == nil else { return }
-        guard let work = try? machine.longDigest(rowsMin: options.longDigestRows) else {
-            return try tell(Result { () throws(StoreError) in try machine.digest() }, at: index)
-        }
-        context.report(.digestBegan(index))
-        digesting.value = (NamedThread("kho-digest") { [self] in post(.digested(index, work())) }, index)
-    }
-
-    private func tell(_ digest: Result<Digest, StoreError>, at index: LogIndex) throws(StoreError) {
-        do throws(StoreError) { context.report(.digested(StateDigest(index: index, value: try digest.get()))) } catch {
-            // What is no damage will be met again by whoever needs it. A node that is alone serves what can be read.
-            if error.isDamage, context.standing.hasOthers { throw error }
         }
     }
 

@@ -28,6 +28,10 @@ package protocol StateMachine: Sendable {
     var writtenBytes: Int { get }
     /// Entries of indexes that the staged writes have changed. By the lane that applies.
     var stagedIndexEntries: Int { get }
+    /// This node's own work on declared indexes, as `StateStore` describes it. By the lane that applies.
+    var hasIndexWork: Bool { get }
+    var preparedIndex: UInt32? { get }
+    func workOnIndexes(mayGrow: Bool) throws(StoreError)
     /// Why the state must not be used any more; nil if nothing is known against it. Survives any stop.
     var damage: String? { get }
     /// Notes that durably, until a snapshot is installed. By the lane that applies.
@@ -132,6 +136,9 @@ extension StateMachine {
 
     /// Of a machine without indexes.
     package var stagedIndexEntries: Int { 0 }
+    package var hasIndexWork: Bool { false }
+    package var preparedIndex: UInt32? { nil }
+    package func workOnIndexes(mayGrow: Bool) throws(StoreError) {}
     /// Of a machine without a disk.
     package var freeDiskBytes: Int { .max }
     package func makeCopy() -> StateCopy? { nil }

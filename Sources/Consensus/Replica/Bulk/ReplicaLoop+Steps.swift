@@ -5,7 +5,6 @@ import Store
 /// Steps of a long job that are proposed together.
 struct StepProposal: Sendable {
     let steps: [Command]
-    let madeAt: MonotonicTime
     /// Gets the result of the first step that was not applied, or else of the last.
     let completion: @Sendable (ProposalResult) -> Void
 }
@@ -13,7 +12,6 @@ struct StepProposal: Sendable {
 /// What the loop keeps for the steps of a long job.
 struct Steps {
     var pace: StepPace = StepPace()
-    var hints: HintGuard = HintGuard()
     /// The round that waits for slow members.
     var next: StepProposal?
     var askedAt: MonotonicTime = MonotonicTime(nanoseconds: 0)
@@ -70,10 +68,6 @@ extension ReplicaLoop {
         if status.role == .leader, applyLane.wouldGrowFile || !laggards.isEmpty { return }
         steps.next = nil
         guard status.role == .leader else { return round.completion(.refused(.notLeader)) }
-        let age = host.now().milliseconds(since: round.madeAt)
-        guard steps.hints.admits(round.steps[0], ageMilliseconds: age, in: status.term) else {
-            return round.completion(.refused(.busy))
-        }
         propose(round.steps.map { $0.encoded() }) { [context] results in
             // Before the caller can bring the next round.
             for case .applied(_, let position) in results.reversed() {
@@ -113,12 +107,11 @@ extension Replica {
     /// How many steps the next round should have.
     package var roundSteps: Int { StepPace.steps(inWindow: context.bulk.status.windowBytes) }
 
-    /// Replicates a round of steps or of hints, and answers once they are applied here. It waits while a member is
-    /// `StepPace.aheadMax` rounds behind. Only the leader can, and one round at a time; others are refused. So are
-    /// hints that may name an erased record (`HintGuard`).
+    /// Replicates a round of steps, and answers once they are applied here. It waits while a member is
+    /// `StepPace.aheadMax` rounds behind. Only the leader can, and one round at a time; others are refused.
     package func propose(steps: [Command], _ completion: @escaping @Sendable (ProposalResult) -> Void) {
         invariant(!steps.isEmpty, "a round without steps")
         guard !isDamaged else { return completion(.refused(.notLeader)) }
-        context.report(.proposeStep(StepProposal(steps: steps, madeAt: context.host.now(), completion: completion)))
+        context.report(.proposeStep(StepProposal(steps: steps, completion: completion)))
     }
 }

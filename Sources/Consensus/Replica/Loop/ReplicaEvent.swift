@@ -32,6 +32,8 @@ enum ReplicaEvent: Sendable {
     /// A step of a long job is applied here: one that this node has proposed, or one that the leader has asked about.
     case stepApplied(LogPosition)
     case stepReached(LogIndex)
+    /// `StateMachine.preparedIndex` has changed.
+    case indexPrepared(UInt32?)
     indirect case spaceMeasured(StateSpace, CostModel)
     /// What the state is at a mark of the log's time.
     case digested(StateDigest)

@@ -81,7 +81,6 @@ extension ReplicaLoop {
     func queue(_ payloads: [[UInt8]], from origin: Group.Origin) {
         let group = Group(of: payloads.count, from: origin)
         for (number, payload) in payloads.enumerated() {
-            steps.hints.note(payload)
             let proposal = Proposal(id: register(.member(group, number)), payload: payload)
             if shortages.refuses(space.need(of: payload)) {
                 carryOut((proposal, .diskFull))

@@ -41,6 +41,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     var forwarded: [UInt64: Forwarded] = [:]
     let space: SpaceGate
     var steps = Steps()
+    var builds: BuildPoll = BuildPoll()
 
     // Reads.
     var reads: [ReadID: Round] = [:]
@@ -172,6 +173,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         keepFresh(now)
         mend(now)
         tendSteps(now)
+        tendBuild(now)
         rewrite?.tick(core, mayCompact: isUnneeded(through:))
     }
 
@@ -215,6 +217,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .proposeStep(step): propose(step)
         case let .stepApplied(position): applied(stepsThrough: position)
         case let .stepReached(index): reached(step: index)
+        case let .indexPrepared(index): note(preparedIndex: index)
         case let .transferLeadership(node, completion): transferLeadership(to: node, completion)
         case let .drain(draining):
             flushProposals(always: true)
@@ -280,6 +283,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .vitals(report): vitals.hear(report, from: node)
         case let .stepQuestion(position): answer(stepQuestion: position)
         case let .stepReport(index): hear(stepApplied: index, from: node)
+        case let .buildQuestion(index): answer(buildQuestion: index, of: node)
+        case let .buildReport(index): hear(preparedIndex: index, from: node)
         case .snapshotBegin, .snapshotChunk, .snapshotEnd: break
         }
     }

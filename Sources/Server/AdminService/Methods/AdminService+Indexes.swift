@@ -19,6 +19,10 @@ extension AdminService {
             let dataset = try Self.dataset(code, in: catalogue)
             listed = all.filter { $0.dataset.utf8.elementsEqual(dataset.code.utf8) }
         }
+        for row in listed.indices where listed[row].state == .building {
+            guard let records = stack.store.progress(ofIndex: UInt32(listed[row].number)) else { continue }
+            listed[row].entries = Int64(records)
+        }
         guard let uses = await stack.query?.indexUses() else { return listed }
         for row in listed.indices { listed[row].uses = Int64(clamping: uses[UInt32(listed[row].number)] ?? 0) }
         return listed

@@ -54,7 +54,9 @@ extension AdminService {
         // A state that cannot be read is reported as damage.
         replica.indexes = IndexSummary(
             (try? view(stack) { view throws(StoreError) in try view.indexStatistics() }) ?? [])
-        if replica.indexes.building != 0, stack.store.isHeldByReader { replica.indexes.waitsForReader = true }
+        if replica.indexes.building != 0, !stack.store.level.buildsLocally, stack.store.isHeldByReader {
+            replica.indexes.waitsForReader = true
+        }
         return NodeStatus(identity: identity, replica: replica)
     }
 }

@@ -5,8 +5,8 @@ import Store
 import Synchronization
 import Threads
 
-/// Builds new indexes, clears dropped ones and sweeps deleted fields while this node leads. The replica paces the
-/// steps. The progress is in the replicated state alone, so any leader goes on.
+/// Clears dropped indexes and sweeps deleted fields while this node leads. At level 7 it also builds new indexes. The
+/// replica paces the steps. The progress is in the replicated state alone, so any leader goes on.
 final class IndexBuilder: Sendable {
     /// What a completion of the replica leaves for the builder's thread.
     private final class Answer<Value: Sendable>: Sendable {
@@ -34,7 +34,7 @@ final class IndexBuilder: Sendable {
         }.detach()
     }
 
-    /// Proposes nothing more. Waits neither for a sort nor for a step, which may wait for other members.
+    /// Proposes nothing more. Does not wait for a step, which may wait for other members.
     func stop() {
         isStopped.store(true, ordering: .relaxed)
         bell.ring()
@@ -45,16 +45,10 @@ final class IndexBuilder: Sendable {
 
     private func run() {
         var idleAt: AppliedState?
-        var build: SortedBuild?
         while isRunning {
             do throws(StoreError) {
-                if mayWork, try hasWork(idleAt: &idleAt) {
-                    if try work(&build) { continue }
-                } else {
-                    build = nil
-                }
+                if mayWork, try hasWork(idleAt: &idleAt), try step() { continue }
             } catch {
-                build = nil
                 if error.isDamage { replica.reportDamage("\(error)") }
             }
             bell.sleep(nanoseconds: Self.pauseNanoseconds)
@@ -76,63 +70,17 @@ final class IndexBuilder: Sendable {
         return idleAt == nil
     }
 
-    /// Does a part of the work. Returns false if nothing may be done now, or a step was not applied.
-    private func work(_ build: inout SortedBuild?) throws(StoreError) -> Bool {
+    /// Proposes a round. Returns false if nothing may be done now, or a step was not applied.
+    private func step() throws(StoreError) -> Bool {
         let isLowOnSpace = ask { answer in replica.status { answer($0.isLowOnSpace) } } ?? true
-        let next = try store.withReadView { view throws(StoreError) -> (number: UInt32, wantsHints: Bool)? in
+        let work = try store.withReadView { view throws(StoreError) -> UInt32? in
             guard let number = try view.nextIndexWork(isLowOnSpace: isLowOnSpace) else { return nil }
-            return (number, try view.wantsHints(number))
+            return try view.isDeclared(number) ? nil : number
         }
-        if build?.index != next?.number { build = nil }
-        guard let next else { return false }
-        if build == nil, next.wantsHints {
-            guard openHints(next.number) else { return false }
-            build = SortedBuild(index: next.number)
-        }
-        guard let sorted = build, !sorted.isFinished else {
-            // The step must see the last hints.
-            guard build == nil || passBarrier() else { return false }
-            return try step(next.number)
-        }
-        guard let failure = try hint(sorted) else { return true }
-        // After an erasure. The steps keep the build going however many follow.
-        guard failure == .refused(.busy), try step(next.number) else { return false }
-        // A hint that is admitted without the barrier could name an erased record.
-        if !openHints(next.number) { build = nil }
-        return build != nil
-    }
-
-    private func step(_ number: UInt32) throws(StoreError) -> Bool {
-        let step = try store.withReadView { view throws(StoreError) in try view.step(of: number) }
-        return failure(of: Array(repeating: step, count: replica.roundSteps)) == nil && passBarrier()
-    }
-
-    /// Writes maintain their entries from here on, and the barrier shows every erasure before (`HintGuard`).
-    private func openHints(_ index: UInt32) -> Bool {
-        failure(of: [.indexHint(IndexHint(index: index))]) == nil && passBarrier()
-    }
-
-    /// Proposes hints until a round fails, or more urgent work may have come.
-    private func hint(_ build: SortedBuild) throws(StoreError) -> ProposalResult? {
-        let began = store.applied
-        while mayWork, !build.isFinished, !mayHaveWork(since: began) {
-            guard build.hasHints else {
-                try build.advance(in: store)
-                continue
-            }
-            let count = replica.roundSteps
-            let hints = try store.withReadView { view throws(StoreError) in try build.hints(atMost: count, view) }
-            if !hints.isEmpty, let failure = failure(of: hints.map(Command.indexHint)) { return failure }
-            build.pass(count)
-        }
-        return nil
-    }
-
-    /// Proposes a round; nil if it was applied.
-    private func failure(of steps: [Command]) -> ProposalResult? {
-        let result = ask { replica.propose(steps: steps, $0) } ?? .unknown
-        if case .applied = result { return nil }
-        return result
+        guard let work else { return false }
+        let steps = Array(repeating: Command.indexStep(index: work), count: replica.roundSteps)
+        guard case .applied? = ask({ replica.propose(steps: steps, $0) }) else { return false }
+        return passBarrier()
     }
 
     /// A storage node shows readers what it has applied only when one of them asks.

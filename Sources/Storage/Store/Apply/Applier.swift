@@ -50,12 +50,18 @@ final class Applier {
     var addedMonths: [Int] = []
     /// No stored change is older; nil if that is not known. It only saves looking.
     var oldestChange: LogTime?
+    /// This node's work on a declared index, and whether `StateStore.workOnIndexes` may have something to do.
+    var localBuild: LocalBuild?
+    var hasLocalWork: Bool
+    let makeSortFile: () throws(StoreError) -> SortFile
 
-    init(catalogue: Catalogue, state: AppliedState, databases: Databases, knownLevel: Level) {
+    init(catalogue: Catalogue, state: AppliedState, in generation: Generation, knownLevel: Level) {
         self.knownLevel = knownLevel
         self.catalogue = catalogue
         self.state = state
-        self.databases = databases
+        databases = generation.databases
+        hasLocalWork = catalogue.level.buildsLocally
+        makeSortFile = { [folder = generation.folder, files = generation.files] () throws(StoreError) in try SortFile(in: folder, files) }
         time = state.time
     }
 

@@ -1,6 +1,7 @@
 import Catalogue
 import Core
 import LMDB
+import Synchronization
 
 /// The one writer of a generation. Entries go into a transaction that stays open until `commit`: a page that many of them change is written once, and nobody sees any of it before.
 ///
@@ -8,7 +9,6 @@ import LMDB
 final class StateWriter: @unchecked Sendable {
     private let generation: Generation
     private let knownLevel: Level
-    let prefetch: HintPrefetch = HintPrefetch()
     private var applier: Applier
     private var transaction: WriteTransaction?
     /// What readers see: where an error leads back to.
@@ -17,6 +17,8 @@ final class StateWriter: @unchecked Sendable {
     /// What readers take instead of decoding it. Any thread may use these two.
     let published: PublishedCatalogues
     let months: MonthTotals = MonthTotals()
+    /// How far the `LocalBuild` is, for any thread.
+    let progress: Mutex<(index: UInt32, records: UInt64)?> = Mutex(nil)
 
     /// What a commit has made visible.
     struct Commit {
@@ -31,7 +33,7 @@ final class StateWriter: @unchecked Sendable {
     init(_ generation: Generation, catalogue: Catalogue, state: AppliedState, knownLevel: Level) {
         self.generation = generation
         self.knownLevel = knownLevel
-        applier = Applier(catalogue: catalogue, state: state, databases: generation.databases, knownLevel: knownLevel)
+        applier = Applier(catalogue: catalogue, state: state, in: generation, knownLevel: knownLevel)
         self.state = state
         let kept = KeptCatalogue(catalogue)
         self.catalogue = kept
@@ -59,6 +61,18 @@ final class StateWriter: @unchecked Sendable {
 
     /// See `StateStore.stagedIndexEntries`.
     var stagedIndexEntries: Int { transaction == nil ? 0 : applier.stagedEntries }
+
+    /// See `StateStore.hasIndexWork` and `preparedIndex`.
+    var hasLocalWork: Bool { applier.hasLocalWork }
+    var preparedIndex: UInt32? { applier.localBuild?.isPrepared == true ? applier.localBuild?.layout.index.id : nil }
+    var isBuilding: Bool { applier.localBuild != nil }
+
+    func endLocalWork() { applier.hasLocalWork = false }
+
+    func publishProgress() {
+        let now = applier.localBuild.map { (index: $0.layout.index.id, records: $0.progress) }
+        progress.withLock { $0 = now }
+    }
 
     /// Shows readers what was applied; nil if that was nothing. After an error nothing of it is left.
     func commit() throws(StoreError) -> Commit? {
@@ -93,7 +107,6 @@ final class StateWriter: @unchecked Sendable {
     private func abandon() {
         transaction = nil
         // A new one, as at a start: the same entries may come again, and no cache may remember them.
-        applier = Applier(
-            catalogue: catalogue.value, state: state, databases: generation.databases, knownLevel: knownLevel)
+        applier = Applier(catalogue: catalogue.value, state: state, in: generation, knownLevel: knownLevel)
     }
 }

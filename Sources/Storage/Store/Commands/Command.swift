@@ -29,6 +29,7 @@ package enum Command: Equatable, Sendable {
     /// From `Level.sweepsDeletedData` on the number may be that of a `Sweep`, which no index has.
     /// From `Level.knowsShortSteps` on, `recordsMax` can make a build's step shorter than `Limits.indexStepRecords`.
     /// From `Level.checksBuildEnds` on, 0 says that hints have indexed every record: a state that disagrees is damaged.
+    /// From level 8 on, 0 is `indexReady`, and other steps of a build do nothing.
     case indexStep(index: UInt32, recordsMax: UInt8? = nil)
     /// Indexes these records of a build, wherever its cursor is. The outcome is `written`. From
     /// `Level.knowsIndexHints` on.
@@ -216,10 +217,8 @@ package enum Command: Equatable, Sendable {
         return max(1, count ?? 1)
     }
 
-    /// Whether the command is a write that erases a record.
-    package static func erases(_ bytes: [UInt8]) -> Bool {
-        EncodedWrite(bytes)?.operations.contains { $0.isErasure } ?? false
-    }
+    /// Says that a declared index holds the entries of all records. Unique checks and its sums begin with this entry.
+    package static func indexReady(_ index: UInt32) -> Command { .indexStep(index: index, recordsMax: 0) }
 
     package init(decoding bytes: [UInt8]) throws(DecodingError) {
         self = try bytes.reading { reader throws(DecodingError) in

@@ -67,7 +67,7 @@ final class Generation: @unchecked Sendable {
     let number: UInt64
     let folder: String
     let cluster: ClusterID
-    private let files: DurableFiles
+    let files: DurableFiles
     let environment: Environment
     let databases: Databases
     /// Held while a write transaction commits, and while a checkpoint takes its pin.

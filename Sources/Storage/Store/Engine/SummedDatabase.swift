@@ -45,13 +45,16 @@ enum SummedDatabase: Int, CaseIterable {
         for database in allCases {
             var found = DatasetStatistics()
             var audit = database == .indexes ? try IndexAudit(transaction, databases) : nil
+            let local = database == .indexes ? try LocalEntries(transaction, databases) : nil
             do {
                 var cursor = try transaction.bulkCursor(databases[database], named: database.treeName)
                 var more = try cursor.first()
                 while more {
-                    found.add(key: cursor.key, value: cursor.value)
-                    try audit?.add(entry: cursor.key, cursor.value)
-                    if found.records % UInt64(every) == 0, !goOn() { return false }
+                    if local?.contains(cursor.key, cursor.value) != true {
+                        found.add(key: cursor.key, value: cursor.value)
+                        try audit?.add(entry: cursor.key, cursor.value)
+                        if found.records % UInt64(every) == 0, !goOn() { return false }
+                    }
                     more = try cursor.next()
                 }
                 try audit?.expectEntries()

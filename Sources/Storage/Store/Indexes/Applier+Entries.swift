@@ -6,7 +6,7 @@ import Records
 extension Applier {
     /// The first move that leaves a record with new unique values which another record has after the batch.
     ///
-    /// Records that the build has not reached are not known, except those that the batch gives the values.
+    /// A declared index checks nothing. Below level 8, a build knows the records that it has reached and the batch's.
     ///
     /// - Parameter keys: the log entry.
     func firstDuplicate(
@@ -19,9 +19,10 @@ extension Applier {
         for move in entries.moves {
             let (old, new) = (move.old?.unique ?? 0..<0, move.new?.unique ?? 0..<0)
             guard bytes[old] != bytes[new] else { continue }
+            let position = try position(ofIndex: move.index, transaction)
+            guard !statuses[position].status.isDeclared else { continue }
             if !new.isEmpty { arriving.append((move, new)) }
             guard !old.isEmpty, move.key.count <= Limits.indexedKeyBytes else { continue }
-            let position = try position(ofIndex: move.index, transaction)
             if try hasOldEntry(move, keys: keys, at: position, transaction) { leaving[bytes[old], default: 0] += 1 }
         }
         for (move, unique) in arriving {
@@ -39,6 +40,10 @@ extension Applier {
         let bytes = entries.bytes
         for move in entries.moves {
             let position = try position(ofIndex: move.index, transaction)
+            if statuses[position].status.isDeclared, localBuild?.layout.index.id == move.index {
+                try localBuild?.note(move, key: keys.extracting(move.key), bytes: bytes.span.bytes)
+                hasLocalWork = true
+            }
             let isCovered = statuses[position].status.covers(keys.extracting(move.key))
             guard isCovered || statuses[position].status.phase == .hinted else { continue }
             guard move.key.count <= Limits.indexedKeyBytes else {
@@ -47,7 +52,8 @@ extension Applier {
                 continue
             }
             if let old = move.old, try hasOldEntry(move, keys: keys, at: position, transaction) {
-                try remove(old, in: bytes.span.bytes, fromIndexAt: position, &transaction)
+                let key = bytes.span.bytes.extracting(old.key)
+                try remove(key, uniqueBytes: old.unique.count, fromIndexAt: position, &transaction)
             }
             if let new = move.new { try insert(new, in: bytes.span.bytes, intoIndexAt: position, &transaction) }
             stagedEntries += (move.old == nil ? 0 : 1) + (move.new == nil ? 0 : 1)
@@ -66,53 +72,25 @@ extension Applier {
         return try IndexEntries.contains(bytes.span.bytes.extracting(old.key), transaction, databases)
     }
 
-    /// - Parameter isAscending: the entry follows the one before closely, so the search begins at that one's leaf.
     func insert(
         _ entry: PendingEntries.Entry, in bytes: RawSpan, intoIndexAt position: Int, isAscending: Bool = false,
         _ transaction: inout WriteTransaction
     ) throws(StoreError) {
-        if try isShared(bytes.extracting(entry.unique), transaction) { statuses[position].status.duplicates += 1 }
-        let key = bytes.extracting(entry.key)
-        let value = IndexEntries.value(of: key)
-        do throws(LMDBError) {
-            if isAscending {
-                try transaction.set(databases[.indexes], key, value.span.bytes)
-            } else {
-                try transaction.put(databases[.indexes], key, value.span.bytes)
-            }
-        } catch { throw .environment(error) }
-        let one = DatasetStatistics(records: 1, digest: RecordsDigest(key: key, record: value.span.bytes))
         var all = try statistics(of: .indexes, transaction)
-        all.add(one)
+        all.add(
+            try statuses[position].status.insert(
+                bytes.extracting(entry.key), uniqueBytes: entry.unique.count, isAscending: isAscending, &transaction,
+                databases))
         summed[SummedDatabase.indexes.rawValue] = all
-        statuses[position].status.statistics.add(one)
     }
 
     /// Throws damage if the entry is not there.
     func remove(
-        _ entry: PendingEntries.Entry, in bytes: RawSpan, fromIndexAt position: Int,
-        _ transaction: inout WriteTransaction
+        _ key: RawSpan, uniqueBytes: Int, fromIndexAt position: Int, _ transaction: inout WriteTransaction
     ) throws(StoreError) {
-        let key = bytes.extracting(entry.key)
-        let wasThere: Bool
-        do throws(LMDBError) { wasThere = try transaction.delete(databases[.indexes], key) } catch {
-            throw .environment(error)
-        }
-        guard wasThere else { throw IndexKey.damage }
-        if statuses[position].status.duplicates > 0, try isShared(bytes.extracting(entry.unique), transaction) {
-            statuses[position].status.duplicates -= 1
-        }
-        let one = IndexEntries.statistics(of: key)
         var all = try statistics(of: .indexes, transaction)
-        all.remove(one)
+        all.remove(try statuses[position].status.remove(key, uniqueBytes: uniqueBytes, &transaction, databases))
         summed[SummedDatabase.indexes.rawValue] = all
-        statuses[position].status.statistics.remove(one)
-    }
-
-    /// Whether a stored entry has this unique beginning.
-    private func isShared(_ unique: RawSpan, _ transaction: borrowing WriteTransaction) throws(StoreError) -> Bool {
-        guard !unique.isEmpty else { return false }
-        return try IndexEntries.count(beginningWith: unique, most: 1, transaction, databases) > 0
     }
 
     // MARK: Statuses

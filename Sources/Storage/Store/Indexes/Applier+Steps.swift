@@ -3,8 +3,10 @@ import Core
 import LMDB
 import Records
 
-/// Builds indexes and clears dropped ones, a step at a time. After every entry of the log, an index holds the entries
-/// of the records up to its cursor. Once it is hinted it holds those of some later records too, and never any other.
+/// Declares indexes, and clears dropped ones a step at a time.
+///
+/// Below level 8 steps build them too. After every entry of the log, an index then holds the entries of the records up
+/// to its cursor. Once it is hinted it holds those of some later records too, and never any other.
 extension Applier {
     /// Entries that one step clears. They lie side by side, so they cost fewer pages than a step of a build.
     static let clearedEntries = 8 * Limits.indexStepRecords
@@ -19,6 +21,11 @@ extension Applier {
         switch statuses[position].status.phase {
         case .built: break
         case .dropped: try clear(at: position, &transaction)
+        case .declared:
+            guard recordsMax == 0 else { return }
+            guard let (dataset, definition) = catalogue.index(index) else { throw IndexKey.damage }
+            try makeReady(definition, of: dataset, at: position, &transaction)
+            try retireIndexes(at: entry, &transaction)
         case .building, .hinted:
             guard let (dataset, definition) = catalogue.index(index) else { throw IndexKey.damage }
             _ = try build(definition, of: dataset, at: position, recordsMax: recordsMax, &transaction)
@@ -28,11 +35,11 @@ extension Applier {
         }
     }
 
-    /// `Command.indexHint`. Does nothing for an index that is built or gone, and passes over missing records.
+    /// `Command.indexHint`. Does nothing for an index that is declared, built or gone, and skips missing records.
     func follow(_ hint: IndexHint, _ transaction: inout WriteTransaction) throws(StoreError) {
         guard let (dataset, definition) = catalogue.index(hint.index) else { return }
         let position = try position(ofIndex: hint.index, transaction)
-        guard !statuses[position].status.isBuilt else { return }
+        guard [.building, .hinted].contains(statuses[position].status.phase) else { return }
         statuses[position].status.phase = .hinted
         let layout = IndexKey(definition, dataset.schema)
         let keys = hint.bytes
@@ -91,6 +98,12 @@ extension Applier {
         for case (let before?, let after) in changes {
             for index in before.indexes where after?.hasIndex(index.id) != true {
                 let position = try position(ofIndex: index.id, transaction)
+                guard !statuses[position].status.isDeclared else {
+                    if localBuild?.layout.index.id == index.id { localBuild = nil }
+                    hasLocalWork = true
+                    try forgetIndex(at: position, &transaction)
+                    continue
+                }
                 var dropped = IndexStatus(phase: .dropped)
                 dropped.statistics = statuses[position].status.statistics
                 statuses[position].status = dropped
@@ -122,16 +135,29 @@ extension Applier {
             return 0
         }
         var found = FoundEntries()
-        let passed = try collect(IndexKey(index, dataset.schema), dataset.id, &status, recordsMax, &found, transaction)
+        let layout = IndexKey(index, dataset.schema)
+        let passed = try status.pass(recordsMax, of: dataset.id, transaction, databases) { record, key in
+            found.add(layout, of: record, key: key)
+        }
+        guard status.isBuilt || !catalogue.level.buildsLocally else {
+            statuses[position].status = IndexStatus(phase: .declared)
+            hasLocalWork = true
+            return passed
+        }
         statuses[position].status = status
         try insert(found, at: position, ifAbsent: isHinted, &transaction)
-        guard status.isBuilt else { return passed }
-        // A damaged key may have misled the search for the cursor, or ended the dataset early.
-        if try statuses[position].status.entries + status.longKeys != records(of: dataset.id, transaction) {
-            let what = "the status of index \(index.id) does not fit the records of dataset \(dataset.id)"
-            throw .corrupt(path: "indexes", what: what)
-        }
+        if status.isBuilt { try expectComplete(index, of: dataset, at: position, transaction) }
         return passed
+    }
+
+    /// A damaged key may have misled the search for the cursor, or ended the dataset early.
+    func expectComplete(
+        _ index: IndexDefinition, of dataset: Dataset, at position: Int, _ transaction: borrowing WriteTransaction
+    ) throws(StoreError) {
+        let status = statuses[position].status
+        guard try status.entries &+ status.longKeys != records(of: dataset.id, transaction) else { return }
+        let what = "the status of index \(index.id) does not fit the records of dataset \(dataset.id)"
+        throw .corrupt(path: "indexes", what: what)
     }
 
     private func insert(
@@ -147,53 +173,17 @@ extension Applier {
         }
     }
 
-    /// Makes the entries of the records after the cursor, and moves the cursor. Returns the number of these records.
-    private func collect(
-        _ layout: IndexKey, _ dataset: DatasetID, _ status: inout IndexStatus, _ recordsMax: Int,
-        _ found: inout FoundEntries, _ transaction: borrowing WriteTransaction
-    ) throws(StoreError) -> Int {
-        var (records, bytes) = (0, 0)
-        let (prefix, first) = (Self.key(dataset, []), Self.key(dataset, status.cursor + [0]))
-        do {
-            let cursor = try transaction.cursor(databases.records)
-            var more = try cursor.seek(first.span.bytes)
-            while more, cursor.key.starts(with: prefix) {
-                bytes += cursor.value.byteCount
-                guard records < recordsMax, records == 0 || bytes <= Limits.indexStepBytes else { return records }
-                let whole = cursor.key
-                let key = whole.extracting(prefix.count..<whole.byteCount)
-                let record = try RecordView(cursor.value)
-                try record.verify(key: key)
-                if key.byteCount > Limits.indexedKeyBytes {
-                    status.longKeys += 1
-                } else {
-                    found.add(layout, of: record, key: key)
-                }
-                status.cursor.removeAll(keepingCapacity: true)
-                key.withUnsafeBytes { status.cursor.append(contentsOf: $0) }
-                records += 1
-                more = try cursor.next()
-            }
-        } catch let error as LMDBError { throw .environment(error) } catch { throw .corruptRecord(dataset: dataset) }
-        (status.phase, status.cursor) = (.built, [])
-        return records
-    }
-
     /// Removes the first entries of a dropped index, and with the last one its status.
     private func clear(at position: Int, _ transaction: inout WriteTransaction) throws(StoreError) {
         let index = statuses[position].index
-        let low = IndexKey.prefix(of: index), high = IndexKey.end(ofPrefix: low)
-        var (keys, found) = ([UInt8](), [PendingEntries.Entry]())
-        let isLast = try IndexEntries.walk(from: low.span.bytes, to: high.span.bytes, transaction, databases) { key in
-            guard found.count < Self.clearedEntries else { return false }
-            found.append(.init(key: keys.count..<keys.count + key.byteCount, unique: 0..<0))
-            key.withUnsafeBytes { keys.append(contentsOf: $0) }
-            return true
-        }
-        let bytes = keys
-        for entry in found { try remove(entry, in: bytes.span.bytes, fromIndexAt: position, &transaction) }
-        guard isLast else { return }
-        guard statuses.remove(at: position).status.statistics == DatasetStatistics() else { throw IndexKey.damage }
+        let (keys, isLast) = try IndexEntries.first(Self.clearedEntries, of: index, transaction, databases)
+        for key in keys { try remove(key.span.bytes, uniqueBytes: 0, fromIndexAt: position, &transaction) }
+        if isLast { try forgetIndex(at: position, &transaction) }
+    }
+
+    private func forgetIndex(at position: Int, _ transaction: inout WriteTransaction) throws(StoreError) {
+        let (index, status) = statuses.remove(at: position)
+        guard status.statistics == DatasetStatistics() else { throw IndexKey.damage }
         try delete(&transaction, databases.meta, IndexStatus.key(index))
     }
 }

@@ -106,6 +106,20 @@ enum IndexEntries {
         return count
     }
 
+    /// Copies of the first entries of an index, and whether it has no others.
+    static func first(_ count: Int, of index: UInt32, _ transaction: borrowing WriteTransaction, _ databases: Databases)
+        throws(StoreError) -> (keys: [[UInt8]], isLast: Bool)
+    {
+        let low = IndexKey.prefix(of: index), high = IndexKey.end(ofPrefix: low)
+        var keys: [[UInt8]] = []
+        let isLast = try walk(from: low.span.bytes, to: high.span.bytes, transaction, databases) { key in
+            guard keys.count < count else { return false }
+            keys.append(key.withUnsafeBytes { [UInt8]($0) })
+            return true
+        }
+        return (keys, isLast)
+    }
+
     /// The error of a block that calls LMDB and the store.
     static func failure(_ error: any Error) -> StoreError {
         (error as? LMDBError).map { .environment($0) } ?? error as? StoreError ?? IndexKey.damage

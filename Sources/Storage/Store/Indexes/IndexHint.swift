@@ -1,9 +1,6 @@
 import Core
 
-/// Records that a build indexes ahead of its cursor. Their entries lie side by side, so they share their pages.
-///
-/// It names keys only, and applying reads the current records. So a hint that is stale, repeated or lost costs only
-/// time.
+/// Records that a build indexes ahead of its cursor, in logs of the levels 6 and 7. Applying reads their current values.
 ///
 ///     index u32 | (key length u8 | key)…
 package struct IndexHint: Equatable, Sendable {

@@ -9,6 +9,8 @@ package struct IndexStatus: Equatable, Sendable {
         case building, built, dropped
         /// Building, and some records beyond the cursor have their entries too (`IndexHint`).
         case hinted
+        /// From level 8 on, in place of those two: the state has no entry of it until `Command.indexReady`.
+        case declared
     }
 
     /// The count and the digest of the entries.
@@ -24,6 +26,8 @@ package struct IndexStatus: Equatable, Sendable {
     package var entries: UInt64 { statistics.records }
     /// The build has passed the last record.
     package var isBuilt: Bool { phase == .built }
+    /// Each node builds it by itself (`LocalBuild`).
+    package var isDeclared: Bool { phase == .declared }
     /// Every record has its entry, so the index may answer queries.
     package var isUsable: Bool { isBuilt && longKeys == 0 }
 

@@ -21,21 +21,9 @@ extension ReadView {
         return isLowOnSpace ? nil : all.first { !$0.status.isBuilt }?.index
     }
 
-    /// Whether this work is a build that hints can speed up: more records lack their entries than one step indexes.
-    package func wantsHints(_ work: UInt32) throws(StoreError) -> Bool {
-        guard let (dataset, index) = catalogue.index(work) else { return false }
-        let status = try status(of: index)
-        return try figures(of: dataset.id).records > status.entries &+ status.longKeys
-            &+ UInt64(Limits.indexStepRecords)
-    }
-
-    /// The next step of this work. If hints have indexed every record, it says so, and each node checks that.
-    package func step(of work: UInt32) throws(StoreError) -> Command {
-        guard let (dataset, index) = catalogue.index(work) else { return .indexStep(index: work) }
-        let status = try status(of: index)
-        let records = try figures(of: dataset.id).records
-        let isComplete = status.phase == .hinted && status.entries &+ status.longKeys == records
-        return .indexStep(index: work, recordsMax: isComplete ? 0 : nil)
+    /// Whether this work is an index that each node builds by itself, so that it needs no steps.
+    package func isDeclared(_ work: UInt32) throws(StoreError) -> Bool {
+        try IndexStatus.read(work, reader.transaction, databases)?.isDeclared == true
     }
 
     /// Calls with the key of each entry from `low` on and below `high`, until `body` says false. Each is verified by

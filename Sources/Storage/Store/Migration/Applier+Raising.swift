@@ -33,6 +33,7 @@ extension Applier {
             let results = changed.noteWholeAgreements()
             try adopt(changed, results, at: entry, &transaction)
         }
+        if level.buildsLocally, !old.buildsLocally { try restartBuilds(&transaction) }
         if level.grantsNothingByOmission, !old.grantsNothingByOmission {
             var changed = catalogue
             let results = changed.protectKeys()
@@ -52,5 +53,18 @@ extension Applier {
             try beginSweep(of: dataset.id, &transaction)
         }
         try beginSweepOfChanges(&transaction)
+    }
+
+    /// At level 8, an unfinished build begins again. The entries that it has made are local from then on.
+    private func restartBuilds(_ transaction: inout WriteTransaction) throws(StoreError) {
+        for index in catalogue.datasets.flatMap(\.indexes) {
+            let position = try position(ofIndex: index.id, transaction)
+            guard !statuses[position].status.isBuilt else { continue }
+            var all = try statistics(of: .indexes, transaction)
+            all.remove(statuses[position].status.statistics)
+            summed[SummedDatabase.indexes.rawValue] = all
+            statuses[position].status = IndexStatus(phase: .declared)
+        }
+        hasLocalWork = true
     }
 }
