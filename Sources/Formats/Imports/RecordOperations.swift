@@ -116,9 +116,16 @@ extension DatasetDescription {
         return try await RecordOperations(client: client, dataset: self, options).records([key], fields: nil)[0]
     }
 
+    /// What compares a record with its key. It is empty without `importTerms`.
+    package var keyRule: KeyRule { KeyRule(fields: importTerms?.keyParts ?? []) }
+
     /// What a node would answer to the record, where the description tells. A dataset that has an order has a usable
     /// index, and so no record with a long key yet.
     func foreseenReject(of record: MappedRecord) -> Reject? {
+        if let (field, _) = record.values.first(where: { keyRule.isContradicted(by: $1, in: $0, key: record.key) }) {
+            let column = schemaWithPausedFields.field(field)?.name
+            return Reject(line: record.line, column: column, rule: .refused, message: KeyRule.refusal)
+        }
         let (size, most) = (record.key.count, Limits.indexedKeyBytes)
         guard size > most, summary?.orders.isEmpty == false else { return nil }
         let message = """

@@ -2,7 +2,7 @@ import Core
 import Records
 import Wire
 
-/// Finds missing values and codes that are not in their lists, in the batches of a scan.
+/// Finds missing values, codes that are not in their lists and values that contradict their keys, in a scan's batches.
 ///
 /// For each batch the caller asks for `unknownCodes`, looks them up, tells the result to `learn`, and calls `add`. So
 /// a code is looked up after its record was read, and one that has just joined its list is no fault.
@@ -21,7 +21,7 @@ package struct FaultSearch {
     }
 
     /// The raw value is its name in JSON and CSV.
-    package enum Kind: String, Sendable { case required, empty, notInList }
+    package enum Kind: String, Sendable { case required, empty, notInList, notInKey }
 
     /// One fault of one record.
     package struct Fault: Equatable, Sendable {
@@ -41,9 +41,13 @@ package struct FaultSearch {
     package private(set) var faultCount = 0
     package private(set) var records = 0
     private let rules: [Rule]
+    private let keyRule: KeyRule
     private var isListed: [Code: Bool] = [:]
 
-    package init(rules: [Rule]) { self.rules = rules }
+    package init(rules: [Rule], keyRule: KeyRule = KeyRule()) {
+        self.rules = rules
+        self.keyRule = keyRule
+    }
 
     /// The codes of these rows that have to be looked up, by list, each once.
     package mutating func unknownCodes(in rows: [ScanBatch.Row]) throws(RecordError) -> [DatasetID: [[UInt8]]] {
@@ -74,10 +78,23 @@ package struct FaultSearch {
                     }
                 if let kind { found.append(Fault(key: row.key, field: rule.field, kind: kind)) }
             }
+            found += try contradictions(in: row).map { Fault(key: row.key, field: $0, kind: .notInKey) }
         }
         records += rows.count
         faultCount += found.count
         faults += found.prefix(Limits.listedFaults - faults.count)
+    }
+
+    private func contradictions(in row: ScanBatch.Row) throws(RecordError) -> [FieldID] {
+        guard !keyRule.fields.isEmpty else { return [] }
+        let bytes = row.record
+        let record = try RecordView(bytes.span.bytes)
+        var fields: [FieldID] = []
+        for field in keyRule.fields {
+            let value = try record.value(of: field) ?? .null
+            if keyRule.isContradicted(by: value, in: field, key: row.key) { fields.append(field) }
+        }
+        return fields
     }
 
     private enum Content {

@@ -97,6 +97,7 @@ extension FaultSearch.Kind {
         case .required: "a required value is missing"
         case .empty: "the field is empty"
         case .notInList: "the code is not in its list"
+        case .notInKey: "the value contradicts the key"
         }
     }
 }

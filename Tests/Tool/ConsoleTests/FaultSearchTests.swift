@@ -46,6 +46,16 @@ import Wire
         #expect(found == ["absent required", "both required"] + codes)
     }
 
+    @Test func aValueThatContradictsItsKeyIsAFault() throws {
+        var search = FaultSearch(rules: [], keyRule: KeyRule(fields: [FieldID(1), FieldID(2)]))
+        try search.add([
+            row("x~1", code: .string("1")), row("x~2", code: .string("3")), row("x~4", code: .withheld),
+            row("x-5", name: .null, code: .string("5")),
+        ])
+        let found = search.faults.map { "\(String(decoding: $0.key, as: UTF8.self)) \($0.field.rawValue) \($0.kind)" }
+        #expect(found == ["x~2 2 notInKey", "x-5 2 notInKey"])
+    }
+
     @Test func faultsBeyondTheLimitAreCountedAndNotKept() throws {
         var search = FaultSearch(rules: [rules[0]])
         try search.add(Array(repeating: row("k", name: nil, code: .null), count: Limits.listedFaults - 1))

@@ -79,6 +79,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// From release 0.9.0 on:
     /// - A key is as sensitive as its parts, and a principal can be `limited`.
     /// - A member that was withdrawn from one agreement waits in the next, and letters about members stay with them.
+    /// - A write cannot contradict `keyFrom` (`checksKeyParts` of Records).
     /// - Query nodes reserve shares of daily limits.
     /// - Every dataset keeps the time of its last change.
     /// - A cluster that may have forgotten a withdrawal is closed.

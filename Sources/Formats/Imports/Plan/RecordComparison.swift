@@ -150,7 +150,8 @@ struct RecordComparison: Sendable {
             if !writable.contains(field) {
                 return reject(field, .refused, "you may read this field, but not change it")
             }
-            if hasVersions, !isNew, dataset.importTerms?.keyParts.contains(field) == true {
+            let isCleared = hasVersions && value == .null && dataset.keyRule.fields.contains(field)
+            if !isNew, isCleared || dataset.keyRule.isContradicted(by: value, in: field, key: row.key) {
                 return reject(field, .refused, "the value is a part of the key: add a new record, and delete this one")
             }
             if let message = codes.fault(of: value, in: field) {

@@ -3,7 +3,7 @@ import Records
 
 /// The member `keyFrom` of a dataset's document.
 extension Dataset {
-    /// The fields that an import joins into the key, if its file has no column for that. No write is checked by it.
+    /// The fields that an import joins into the key, if its file has no column for that. See also `KeyRule`.
     package var keyParts: [FieldID] {
         get { care.keyParts }
         set { care.keyParts = newValue }

@@ -14,6 +14,8 @@ extension Applier {
         case violates(SchemaViolation)
         /// The dataset has indexes, and the key is too long for a new record.
         case longKey
+        /// The value of this field of `keyFrom` is not the one in the key.
+        case contradictsKey(FieldID)
     }
 
     /// Writes nothing to the state. The record of a put or an update is appended to `records`, and what
@@ -68,6 +70,12 @@ extension Applier {
             return .violates(SchemaViolation(field: field, rule: .notInCodeList))
         }
         let range = start..<records.count
+        if !target.keyRule.fields.isEmpty {
+            let new = records.span.bytes.extracting(range)
+            if let field = try Self.contradictedPart(of: operation, in: bytes, from: old, to: new, target) {
+                return .contradictsKey(field)
+            }
+        }
         if isBounded {
             let new = try Self.view(records.span.bytes.extracting(range), target.dataset)
             // First the new record alone: a writer that may write none like it is not told whether there is one.
@@ -105,6 +113,26 @@ extension Applier {
         if new.isEmpty { return entries.add(key: operation.key, in: bytes, from: old, to: nil, target) }
         let record = try Self.view(new, target.dataset)
         entries.add(key: operation.key, in: bytes, from: old, to: record, target)
+    }
+
+    /// The first part of the key to which the operation gives another value. A writer that reads all may repeat a
+    /// stored contradiction, as a put of the whole record does. To any other writer that would confirm a guess.
+    @inline(never)
+    private static func contradictedPart(
+        of operation: EncodedOperation, in bytes: RawSpan, from old: RecordView?, to new: RawSpan, _ target: WriteTarget
+    ) throws(StoreError) -> FieldID? {
+        let given = operation.mask(in: bytes)
+        let key = bytes.extracting(operation.key).withUnsafeBytes { [UInt8]($0) }
+        let record = try view(new, target.dataset)
+        do throws(RecordError) {
+            for field in target.keyRule.fields where given.contains(field) {
+                guard let value = try record.value(of: field),
+                    target.keyRule.isContradicted(by: value, in: field, key: key)
+                else { continue }
+                guard target.readsAll, let old, try old.value(of: field) == value else { return field }
+            }
+        } catch { throw .corruptRecord(dataset: target.dataset) }
+        return nil
     }
 
     /// Nil alike for a missing record and for one that the writer is not shown.

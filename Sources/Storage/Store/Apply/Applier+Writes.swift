@@ -19,10 +19,13 @@ extension Applier {
         let indexes: [IndexKey]
         /// It has changes or indexes: the one flag that a write to any other dataset tests.
         let takesNotes: Bool
+        /// It has no fields below the level that checks them.
+        let keyRule: KeyRule
 
         init(_ plan: AccessPlan, _ dataset: Dataset, _ level: Level, deciding: FieldMask) {
             (keepsChanges, self.deciding) = (dataset.keepsChanges, deciding)
             indexes = dataset.indexes.map { IndexKey($0, dataset.schema) }
+            keyRule = KeyRule(fields: level.checksKeyParts ? dataset.keyParts : [])
             takesNotes = dataset.keepsChanges || !dataset.indexes.isEmpty
             (self.plan, self.dataset, schema, self.level) = (plan, dataset.id, dataset.schema, level)
         }
@@ -85,6 +88,8 @@ extension Applier {
             case let .refused(reason): return .rejected(Rejection(reason, operation: place))
             case let .violates(violation): return .rejected(Rejection(.schema, operation: place, field: violation.field, rule: violation.rule))
             case .longKey: return .rejected(.longKey(operation, at: place))
+            case let .contradictsKey(field):
+                return .rejected(Rejection(.invalid, operation: place, field: field, text: KeyRule.refusal))
             }
         }
         if noted == entry.index, let refusal = try storeNotes(of: write, at: entry, &transaction) { return .rejected(refusal) }

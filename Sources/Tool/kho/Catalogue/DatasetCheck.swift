@@ -2,6 +2,7 @@ import ArgumentParser
 import ClusterAdmin
 import Console
 import Core
+import Imports
 import Inquiries
 import KhoClient
 import Localization
@@ -11,7 +12,7 @@ import Records
 struct DatasetCheck: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "check",
-        abstract: "List the records that lack a required value or have a code that is not in its list.",
+        abstract: "List the records that lack a required value, have an unknown code or contradict their key.",
         discussion: """
             Run it with a certificate of the dataset's owner: it scans the records that you may see, and is logged \
             like a scan. The list has keys and no values. Exit status 2 if there are faults.
@@ -42,10 +43,12 @@ struct DatasetCheck: AsyncParsableCommand {
                 field: field.id, whenEmpty: field.required ? .required : wanted.contains(field) ? .empty : nil,
                 list: field.codeList.flatMap { lists.contains($0) ? $0 : nil })
         }.filter { $0.whenEmpty != nil || $0.list != nil }
+        let keyRule = try await Self.keyRule(of: dataset.id, client)
+        let read = fields.map(\.id).filter { id in keyRule.fields.contains(id) || rules.contains { $0.field == id } }
         var result = FaultReport(
-            dataset: dataset, search: FaultSearch(rules: rules), hasRules: !rules.isEmpty,
+            dataset: dataset, search: FaultSearch(rules: rules, keyRule: keyRule), hasRules: !read.isEmpty,
             unchecked: fields.filter { $0.codeList.map(lists.contains) == false }.map(\.name), time: WallClock.now())
-        if !rules.isEmpty { try await scan(rules.map(\.field), client, into: &result) }
+        if !read.isEmpty { try await scan(read, client, into: &result) }
         // A code that was hidden meanwhile would look like one that is missing.
         guard try await Self.wholeLists(lists, client) == lists else { throw Self.rightsChanged }
         try output.write(result.document, data: result.data)
@@ -56,6 +59,12 @@ struct DatasetCheck: AsyncParsableCommand {
         throw CommandError.checkFailed(
             "dataset \(dataset.code) has faults",
             remedy: "correct the records with kho update, or add the codes to their lists")
+    }
+
+    private static func keyRule(of dataset: DatasetID, _ client: KhoClient) async throws(CommandError) -> KeyRule {
+        do throws(KhoError) { return try await client.describeForImport(dataset).keyRule } catch {
+            throw CommandError(error)
+        }
     }
 
     /// Whether the caller can look up every key of this code list. Its class shows them all, or else nothing is hidden.
