@@ -5,6 +5,9 @@ extension NodeStatus {
         package var stateLimitBytes: Int64 = 0
         package var diskFreeBytes: Int64?
         package var diskBytes: Int64?
+        /// The parts of `stateBytes` that stored changes and indexes take. Release 0.8.0 does not send them.
+        package var changeBytes: Int64?
+        package var indexBytes: Int64?
 
         package init() {}
         package init(stateBytes: Int64, stateLimitBytes: Int64, diskFreeBytes: Int64?, diskBytes: Int64?) {
@@ -17,6 +20,8 @@ extension NodeStatus {
             coder.required("stateLimitBytes", &stateLimitBytes)
             coder.required("diskFreeBytes", &diskFreeBytes)
             coder.required("diskBytes", &diskBytes)
+            coder.optional("changeBytes", &changeBytes)
+            coder.optional("indexBytes", &indexBytes)
         }
     }
 

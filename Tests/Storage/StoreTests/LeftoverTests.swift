@@ -51,6 +51,18 @@ import Testing
         #expect(try world.isReproducible())
     }
 
+    @Test func changesThatAreSwitchedOffFreeTheirPages() throws {
+        let world = try Fixture.withChanges(at: .newest), padding = String(repeating: "x", count: 120)
+        _ = try world.write((0..<2_000).map { try world.firm(Fixture.key($0) + padding) })
+        func bytes() throws -> Int {
+            try world.store.withReadView { view throws(StoreError) in try view.changeBytes() }
+        }
+        let before = try bytes()
+        try world.edit(.dataset, ["code": "firms", "changes": false])
+        try world.finishSteps()
+        #expect(try bytes() < before / 2 && world.isReproducible())
+    }
+
     @Test func cursorsLeaveDeletedKeys() throws {
         let world: Fixture = try Fixture.withFirms(520, Fixture.index("name"))
         try world.apply(.level(.four, actor: Fixture.admin))

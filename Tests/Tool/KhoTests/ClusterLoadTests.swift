@@ -10,7 +10,8 @@ import Testing
 /// How full nodes are and what they do, as `status` and `health` tell it.
 @Suite struct ClusterLoadTests {
     private func node(
-        state: Int64, free: Int64, reads: Int64 = 0, starts: Int64 = 1, level: Int64 = 8, known: Int64 = 8
+        state: Int64, free: Int64, reads: Int64 = 0, starts: Int64 = 1, level: Int64 = 8, known: Int64 = 8,
+        changes: Int64 = 0, indexes: Int64 = 0
     ) -> Result<Document, KhoError> {
         let status = ClusterStatusTests.status("leader", applied: 184_211).members ?? []
         return .success(
@@ -20,7 +21,7 @@ import Testing
                         "space",
                         [
                             "stateBytes": .int(state), "stateLimitBytes": 1_000, "diskFreeBytes": .int(free),
-                            "diskBytes": 4_000,
+                            "diskBytes": 4_000, "changeBytes": .int(changes), "indexBytes": .int(indexes),
                         ]),
                     .init("requests", ["reads": .int(reads), "writes": 7, "errors": 0, "latencies": []]),
                     .init("starts", .int(starts)),
@@ -36,6 +37,16 @@ import Testing
         #expect(look.space.warns && look.space.holds)
         #expect(look.space.finding == "s2 has filled 80 % of [storage] map_size, s3 has filled 90 % of its disk")
         #expect(!ClusterStatusTests.look([node(state: 799, free: 801)]).space.warns)
+    }
+
+    @Test func aFullDatabaseSaysWhatFillsIt() {
+        func finding(changes: Int64, indexes: Int64) -> String {
+            ClusterStatusTests.look([node(state: 900, free: 4_000, changes: changes, indexes: indexes)]).space.finding
+        }
+        let named = finding(changes: 850, indexes: 10)
+        #expect(named.contains("85 % with stored changes: set changes: false") && named.contains("kho node rewrite"))
+        #expect(finding(changes: 10, indexes: 500).hasSuffix("50 % with indexes"))
+        #expect(finding(changes: 200, indexes: 200).hasSuffix("90 % of [storage] map_size"))
     }
 
     /// Not while a member is missing, or runs an older release: then it would be refused.

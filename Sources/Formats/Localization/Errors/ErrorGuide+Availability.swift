@@ -89,6 +89,8 @@ extension ErrorGuide {
                 "See the alarm LOW_SPACE: `kho cluster status`.",
                 "For the disk: free space on it, or add some. Deleting records or indexes frees no disk space.",
                 "For the state: raise `map_size` on every node, or delete records or indexes that nobody needs.",
+                "If `kho cluster health` names stored changes: set `changes: false`, and if that frees too little, "
+                    + "run `kho node rewrite --all`.",
             ],
             hint: "free disk space or raise map_size on the nodes that kho cluster status shows an alarm for",
             overHTTP: "An administrator has to free space. Deleting goes on while a reserve lasts."),

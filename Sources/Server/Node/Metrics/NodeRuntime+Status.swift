@@ -50,9 +50,14 @@ extension NodeRuntime {
 
     private func space(_ stack: ReplicaStack) -> NodeStatus.Space {
         let disk = DiskSpace(at: configuration.data)
-        return NodeStatus.Space(
+        var space = NodeStatus.Space(
             stateBytes: Int64(stack.store.filledBytes), stateLimitBytes: Int64(configuration.bounds.mapBytes),
             diskFreeBytes: disk.map { Int64($0.freeBytes) }, diskBytes: disk.map { Int64($0.bytes) })
+        try? stack.store.withReadView { view throws(StoreError) in
+            space.changeBytes = Int64(try view.changeBytes())
+            space.indexBytes = Int64(try view.indexBytes())
+        }
+        return space
     }
 
     static func peers(_ stack: ReplicaStack) -> NodeStatus.Peers {

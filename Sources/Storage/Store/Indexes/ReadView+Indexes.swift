@@ -10,6 +10,13 @@ extension ReadView {
         try IndexStatus.read(index.id, reader.transaction, databases) ?? IndexStatus(phase: .dropped)
     }
 
+    /// Bytes that the entries of all indexes take in the state's file.
+    package func indexBytes() throws(StoreError) -> Int {
+        try lmdbBorrowing(reader.transaction) { [databases] transaction throws(LMDBError) in
+            try transaction.bytes(databases[.indexes])
+        }
+    }
+
     /// What the next `Command.indexStep` is for: a dropped index that still has entries, else a sweep, else the oldest
     /// index that is not built. Nil if there is nothing to do.
     ///

@@ -52,7 +52,11 @@ extension Applier {
         }
         guard !step.rows.isEmpty else { return }
         do throws(LMDBError) {
-            for (key, value) in step.rows { try transaction.put(step.database, key, value) }
+            for (key, value) in step.rows {
+                // LMDB merges pages only at a deletion, and a row of changes may shrink to its head.
+                if number == Sweep.changes { _ = try transaction.delete(step.database, key) }
+                try transaction.put(step.database, key, value)
+            }
         } catch { throw .environment(error) }
         let change: DatasetStatistics = DatasetStatistics(digest: step.digestChange)
         if number == Sweep.changes {

@@ -23,13 +23,13 @@ extension ClusterStatus {
 
     /// A warning long before writes are refused, and a failure while they are.
     var space: Check {
-        let findings = nodes.flatMap { node in
+        let findings = nodes.flatMap { node -> [String] in
             let (state, disk) = shares(of: node)
-            func text(_ share: Double?, _ what: String) -> [String] {
-                let percent = Int((share ?? 0) * 100)
-                return percent < Self.fullPercent ? [] : ["\(node.name) has filled \(percent) % of \(what)"]
-            }
-            return text(state, "[storage] map_size") + text(disk, "its disk")
+            let (ofMap, ofDisk) = (Int((state ?? 0) * 100), Int((disk ?? 0) * 100))
+            // A small map refuses writes below that percentage.
+            let isMapFull = ofMap >= (lowOnSpace.contains(node.name) ? Self.fullPercent / 2 : Self.fullPercent)
+            return (isMapFull ? [Self.filling(of: node, percent: ofMap)] : [])
+                + (ofDisk >= Self.fullPercent ? ["\(node.name) has filled \(ofDisk) % of its disk"] : [])
         }
         let refusals: [String] = lowOnSpace.map { name in
             name == leader?.name
@@ -43,6 +43,21 @@ extension ClusterStatus {
             name: "space", holds: true, warns: !findings.isEmpty,
             finding: findings.isEmpty
                 ? "no state and no disk is \(Self.fullPercent) % full" : findings.joined(separator: ", "))
+    }
+
+    /// Says how full a node's map is. Stored changes or indexes are named if they take a quarter of the state.
+    private static func filling(of node: Node, percent: Int) -> String {
+        let space = node.replica?.space ?? NodeStatus.Space()
+        let (changes, indexes) = (space.changeBytes ?? 0, space.indexBytes ?? 0)
+        guard max(changes, indexes) > space.stateBytes / 4, space.stateLimitBytes > 0 else {
+            return "\(node.name) has filled \(percent) % of [storage] map_size"
+        }
+        let part = max(changes, indexes) * 100 / space.stateLimitBytes
+        guard changes >= indexes else {
+            return "\(node.name) has filled \(percent) % of [storage] map_size, \(part) % with indexes"
+        }
+        return "\(node.name) has filled \(percent) % of [storage] map_size, \(part) % with stored changes: "
+            + "set changes: false, and if that frees too little, run kho node rewrite --all"
     }
 
     // MARK: In the table of nodes
