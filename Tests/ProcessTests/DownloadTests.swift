@@ -120,7 +120,11 @@ extension ProcessTests {
                     let answer = try http.ask(
                         "/v1/datasets/ho-so/records.xlsx", as: token, ["Accept-Language": "en-GB"])
                     let workbook = try WorkbookReader(answer.body)
-                    #expect(workbook.sheets[0].rows == rows && rows.count == 3)
+                    // The heading of the owner's versions has the log index of each download.
+                    let served = workbook.sheets[0].rows
+                    #expect(served.dropFirst() == rows.dropFirst() && rows.count == 3)
+                    #expect(served[0].count == rows[0].count)
+                    #expect(served[0].count { rows[0][$0.key] != $0.value } <= (token == http.owner ? 1 : 0))
                     #expect(
                         workbook.sheets[1].rows.prefix(3).map { $0[1] } == [
                             .text(#"Hồ sơ "điện tử""#), .text("ho-so"), .text("Sở Y tế"),

@@ -14,6 +14,24 @@ extension DatasetDescription {
     /// Whether the caller may add records.
     package var mayAdd: Bool { writesWhole || importTerms?.addsRecords == true }
 
+    /// Whether the caller may import its own export, at the latest after a pause. Its workbooks then have versions.
+    package var isEditable: Bool { actions.contains(.write) || pause(of: .write) != nil }
+
+    /// What a workbook of this dataset says of itself.
+    ///
+    /// - Parameters:
+    ///   - time: before the first record is read, in milliseconds since 1970.
+    ///   - key: nil for a workbook without versions.
+    ///   - index: of the log; the workbook has every write up to it.
+    package func workbookSource(time: Int64, isVietnamese: Bool, key: VersionKey?, index: LogIndex) -> WorkbookSource {
+        var source = WorkbookSource(
+            name: name, code: code, owner: owner, summary: summary, time: time, fields: schema.fields,
+            keyTitle: keyTitle, isVietnamese: isVietnamese)
+        source.versionKey = key
+        if summary?.figures != nil { source.index = index }
+        return source
+    }
+
     /// That of the caller's workbooks for editing.
     package var versionKey: VersionKey? { importTerms.map { VersionKey($0.agencyKey) } }
 

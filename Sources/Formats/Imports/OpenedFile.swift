@@ -114,6 +114,21 @@ package struct OpenedFile {
         records.versionColumn.flatMap { $0.dataset == dataset.code ? $0 : nil }
     }
 
+    /// How to write the unedited rows too; nil unless the file has versions of this dataset.
+    package func adviceOnUneditedRows(in dataset: DatasetDescription) -> OptionText? {
+        guard let column = versions(of: dataset), !downloadedKeys.isEmpty else { return nil }
+        return "to write every row, give \(option: "ignore", column.heading) and \(option: "overwrite")"
+    }
+
+    /// Throws if the rows have versions of this dataset, and it has no records. The file is then meant to fill it, and
+    /// its unedited rows would be left out.
+    package func requireRecords(in dataset: DatasetDescription) throws(FileRefusal) {
+        guard dataset.actions.contains(.scan), dataset.importTerms?.isEmpty == true,
+            let advice = adviceOnUneditedRows(in: dataset)
+        else { return }
+        throw FileRefusal("the dataset has no records, and this workbook writes only edited rows", remedy: advice)
+    }
+
     /// Throws if the file is a workbook of this dataset without versions, and records have changed since its export.
     /// Its rows would undo those changes, so only a writer that has seen or accepted them may skip this check.
     package func requireCurrent(in dataset: DatasetDescription) throws(FileRefusal) {

@@ -58,15 +58,18 @@ extension OpenedFile {
     /// Tells what the versions of the file have meant for its import. Returns whether there are conflicts.
     package func tellOfVersions(_ summary: ImportSummary, in dataset: DatasetDescription, isDryRun: Bool) -> Bool {
         let plan = summary.plan
-        if records.versionColumn != nil, plan.count(.new) > 0 {
+        let hasVersions: Bool = versions(of: dataset) != nil
+        if hasVersions, plan.count(.new) > 0 {
             let count = HumanText.grouped(plan.count(.new))
             StandardStreams.note("rows without a version are new records, also if these were deleted before: \(count)")
             for key in plan.newKeys { StandardStreams.writeError(asItIs: "  \(HumanText.escaped(key))\n") }
             let more = plan.count(.new) - plan.newKeys.count
             if more > 0 { StandardStreams.tell("  \(Message("and \(HumanText.grouped(more)) more"))") }
         }
-        if records.versionColumn != nil, !isDryRun, summary.progress.written > summary.progress.unchanged {
+        if hasVersions, !isDryRun, summary.progress.written > summary.progress.unchanged {
             StandardStreams.note("download the workbook again for further edits: this one cannot take an edit back")
+        } else if !isDryRun, let advice = adviceOnUneditedRows(in: dataset) {
+            StandardStreams.note(.relayed(advice.commandLine))
         }
         guard plan.count(.conflict, .gone) > 0 || summary.rejects.hasConflicts else { return false }
         if let column = records.versionColumn, dataset.versionKey(of: column) == nil {

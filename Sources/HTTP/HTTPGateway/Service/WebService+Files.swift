@@ -18,7 +18,7 @@ extension WebService {
 
     /// The file that a table's link asks for, such as `records.xlsx`, with the table's fields. Nil for another name.
     ///
-    /// - Parameter isForEditing: a workbook gets the column of versions.
+    /// - Parameter isForEditing: a workbook gets the column of versions also if the caller may not write.
     package func file(
         named name: String, of dataset: PublishedDataset, _ parameters: [RequestTarget.Parameter],
         _ context: RequestContext, isEnglish: Bool, isForEditing: Bool, _ request: WebRequest, _ caller: Caller
@@ -35,16 +35,15 @@ extension WebService {
         // People open it in a spreadsheet.
         query.dialect.hasByteOrderMark = kind == .csv
         try query.check()
-        let key =
-            isForEditing && kind == .xlsx ? try await caller.viewForImport(dataset.code).description.versionKey : nil
         return try await file(
-            dataset.code, kind, query, context, isEnglish: isEnglish, isForPerson: true, versionKey: key, request,
+            dataset.code, kind, query, context, isEnglish: isEnglish, isForPerson: true, isForEditing: isForEditing,
+            request,
             caller)
     }
 
     private func file(
         _ code: String, _ kind: Route.FileKind, _ query: PageQuery, _ context: RequestContext, isEnglish: Bool,
-        isForPerson: Bool = false, versionKey: VersionKey? = nil, _ request: WebRequest, _ caller: Caller
+        isForPerson: Bool = false, isForEditing: Bool = false, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> WebResponse {
         let now = WallClock.now()
         let current = try await caller.tagNow(of: code, kind, query, now, timeouts)
@@ -68,6 +67,12 @@ extension WebService {
                     .tooLarge, detail: "\(RecordWriterError.tooManyRecords): narrow the condition, or take records.csv"
                 ).disclosing(download.disclosure)
             }
+        }
+        var versionKey: VersionKey?
+        if kind == .xlsx, isForEditing || view.description.isEditable, request.method != .HEAD {
+            do throws(KhoError) {
+                versionKey = try await caller.lasting.client.describeForImport(view.description.id).versionKey
+            } catch { throw caller.problem(error, view).disclosing(download.disclosure) }
         }
         let format: RecordFormat = download.format(kind, begun: now, isVietnamese: !isEnglish, versionKey)
         let stream = FileStream(format, download.columns, first: download.first, rest: download.rest)
@@ -171,12 +176,7 @@ private struct FileDownload {
 
     func format(_ kind: Route.FileKind, begun: Int64, isVietnamese: Bool, _ key: VersionKey?) -> RecordFormat {
         guard kind == .xlsx else { return kind == .csv ? .csv(dialect) : .jsonl }
-        let dataset = view.description
-        var source = WorkbookSource(
-            name: dataset.name, code: dataset.code, owner: dataset.owner, summary: dataset.summary, time: begun,
-            fields: dataset.schema.fields, keyTitle: dataset.keyTitle, isVietnamese: isVietnamese)
-        source.versionKey = key
-        if dataset.summary?.figures != nil { source.index = index }
-        return .workbook(source)
+        return .workbook(
+            view.description.workbookSource(time: begun, isVietnamese: isVietnamese, key: key, index: index))
     }
 }

@@ -51,6 +51,7 @@ package struct FileUpload: Sendable {
         let input: OpenedFile
         do throws(FileRefusal) {
             input = try await open(file)
+            try input.requireRecords(in: view.description)
             if !arguments.overwrites { try input.requireCurrent(in: view.description) }
         } catch { throw Problem(error, written: 0) }
         var options = options

@@ -3,6 +3,7 @@ import ClusterAdmin
 import Configuration
 import Console
 import Core
+import Imports
 import KhoClient
 import Localization
 import Records
@@ -83,7 +84,7 @@ struct ExportCommand: AsyncParsableCommand {
         let chosen = named.filter { fields != nil || !dataset.writeOnly.contains($0.id) }
         let total = format == .xlsx ? try await countForWorkbook(client, dataset, filter) : nil
         let columns = RecordColumns(keyName: dataset.keyName, fields: chosen)
-        var writer = RecordWriter(recordFormat(format, dialect, dataset), columns)
+        var writer = RecordWriter(try await recordFormat(format, dialect, dataset, client), columns)
         let options = (separator == .comma ? "" : separator.rawValue) + (bom ? "+bom" : text.exact ? "+exact" : "")
         let query = ExportFile.Query(
             dataset: dataset.code, format: format.rawValue + options,
@@ -140,18 +141,21 @@ struct ExportCommand: AsyncParsableCommand {
     private var workbookName: String { Paths.unusedName(dataset, ".xlsx") }
 
     private func recordFormat(
-        _ format: ExportFormat, _ dialect: CSVDialect, _ dataset: DatasetDescription
-    ) -> RecordFormat {
-        switch format {
-        case .csv: .csv(dialect)
-        case .jsonl: .jsonl
-        case .xlsx:
-            .workbook(
-                WorkbookSource(
-                    name: dataset.name, code: dataset.code, owner: dataset.owner, summary: dataset.summary, time: WallClock.now(),
-                    fields: dataset.schema.fields, keyTitle: dataset.keyTitle,
-                    isVietnamese: Localization.current.language == .vietnamese))
+        _ format: ExportFormat, _ dialect: CSVDialect, _ dataset: DatasetDescription, _ client: KhoClient
+    ) async throws(CommandError) -> RecordFormat {
+        guard format == .xlsx else { return format == .csv ? .csv(dialect) : .jsonl }
+        var key: VersionKey?
+        var index = LogIndex(0)
+        if dataset.isEditable {
+            do throws(KhoError) {
+                let answer = try await client.describe("", dataset.id, after: DatasetID(0), nil, isForImport: true)
+                key = answer.datasets.first?.versionKey
+                index = answer.info.appliedIndex
+            } catch { throw CommandError(error) }
         }
+        let isVietnamese: Bool = Localization.current.language == .vietnamese
+        return .workbook(
+            dataset.workbookSource(time: WallClock.now(), isVietnamese: isVietnamese, key: key, index: index))
     }
 
     /// How many records there will be, as far as the caller may know. Throws if they are too many, before anything is written.

@@ -108,10 +108,11 @@ struct ImportCommand: AsyncParsableCommand {
 
         let input = try await OpenedFile.at(file, state, dataset, client, needsKeys: mirror || diff)
         // A resumed import has changed records itself, and --diff shows what would be undone.
-        if !(overwrite || resume || diff || fill != nil) {
-            do throws(FileRefusal) { try input.requireCurrent(in: dataset) } catch {
-                throw CommandError(error, file: file)
-            }
+        if !(resume || diff || fill != nil) {
+            do throws(FileRefusal) {
+                try input.requireRecords(in: dataset)
+                if !overwrite { try input.requireCurrent(in: dataset) }
+            } catch { throw CommandError(error, file: file) }
         }
         input.warnOfSource(for: dataset)
         input.say(isWhole: state.isWhole)
