@@ -19,19 +19,19 @@ extension World {
         return world
     }
 
-    /// One that was raised from level 3 with an index on `fold(name)`. Its houses keep folding 1 until `indexStep` has
-    /// built the successor, so they must be more than one step takes.
+    /// One that was raised from level 3 to 7 with an index on `fold(name)`. Its houses keep folding 1 until `indexStep`
+    /// has built the successor, so they must be more than one step takes.
     static func withOldFolding(houses: Int, partners: Int = 0) async throws -> World {
         let world = try await World(partners: partners, level: .three)
         try await world.index([["fold(name)"]])
         for start in stride(from: 0, to: houses, by: 500) {
             try await world.write(try (start..<min(houses, start + 500)).map { try world.house($0, in: "220") })
         }
-        try await world.apply(.level(.newest, actor: PrincipalID(2)))
+        try await world.apply(.level(.oldestServed, actor: PrincipalID(2)))
         return world
     }
 
-    /// The next step of the index that is being built.
+    /// The next step of the index that is being built at level 7. At level 8 the node would finish it by itself.
     func indexStep() throws -> Command {
         let work = try store.withReadView { view throws(StoreError) in try view.nextIndexWork(isLowOnSpace: false) }
         return .indexStep(index: try #require(work))

@@ -113,7 +113,8 @@ import Wire
     }
 
     @Test func aSortWaitsForTheStepThatCompletesItsIndex() async throws {
-        let world = try await world(houses: 600)
+        let world = try await World(partners: 2, level: .oldestServed)
+        try await world.fill(600)
         try await world.index([["name"]])
         let stat = try await Asker(world, as: "stat")
         let scan = Scan(preamble: stat.preamble, selection: Selection(), limit: 1, order: "name")

@@ -42,7 +42,6 @@ struct ModelState {
 
     /// - Parameter code: the one that a store has given, if the entry is a proposal.
     mutating func apply(_ entry: LogEntry, code: String? = nil) -> CommandOutcome? {
-        if entry.time.milliseconds / 60_000 != applied.time.milliseconds / 60_000 { bulk.moveCursorsBack() }
         let outcome = outcome(of: entry, code: code)
         applied.position = LogPosition(index: entry.index, term: entry.term)
         applied.time = entry.time
@@ -78,12 +77,9 @@ struct ModelState {
             usage.take(mark)
             return .catalogueChanged(.null)
         case let .indexStep(number, recordsMax):
-            if bulk.step(number, records: recordsMax.map(Int.init) ?? Limits.indexStepRecords) { applied.policyIndex = entry.index }
+            if recordsMax == 0, bulk.makeReady(number) { applied.policyIndex = entry.index }
             return .written(entry.index)
-        case let .indexHint(hint):
-            bulk.follow(hint)
-            return .written(entry.index)
-        case .gaps, .fence, .shares, .close, .open: return .written(entry.index)
+        case .indexHint, .gaps, .fence, .shares, .close, .open: return .written(entry.index)
         case let .catalogueChanges(changes, _):
             for change in changes { _ = self.change(change, entry) }
             return found(9, entry)

@@ -52,7 +52,7 @@ enum EverythingWorkload {
     private static func replacement(_ bulk: ModelBulk, _ dice: inout Dice) -> Command {
         if let listed = bulk.listed, listed.isUnique, !listed.isBuilt, dice.permille(850) {
             let writes: Bool = bulk.replaced != nil && dice.permille(600)
-            return writes ? StewardsWorkload.bulkWrite(&dice) : .indexStep(index: listed.number)
+            return writes ? StewardsWorkload.bulkWrite(&dice) : .indexReady(listed.number)
         }
         let columns: Document = bulk.listed?.definition["fields"] == ["name"] ? ["fold(name)"] : ["name"]
         let file: Document = ["code": "bulk", "indexes": [["fields": columns, "unique": columns]]]

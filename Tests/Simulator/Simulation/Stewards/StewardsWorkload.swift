@@ -71,22 +71,11 @@ enum StewardsWorkload {
         case 0...5: decision(model.policy, now: model.applied.time.milliseconds, &dice)
         case 6...7: mark(model.usage, charging: "g0", &dice)
         case 8...9: indexes(&dice)
-        case 10 where work != nil && dice.permille(500): work.map { hint($0, &dice) }
-        case 10:
-            work != nil && dice.permille(400) ? work.map { .indexStep(index: $0, recordsMax: 50) } : bulkWrite(&dice)
+        // Whether or not the nodes have prepared it.
+        case 10: work != nil && dice.permille(400) ? work.map(Command.indexReady) : bulkWrite(&dice)
         case 11...12: work != nil && dice.permille(400) ? work.map { .indexStep(index: $0) } : bulkWrite(&dice)
         default: nil
         }
-    }
-
-    /// Names some records around the end of a build's first step, and some that do not exist.
-    private static func hint(_ index: UInt32, _ dice: inout Dice) -> Command {
-        var hint = IndexHint(index: index)
-        for _ in 0..<dice.below(20) {
-            let key = Array("\(1_500 + dice.below(100))".utf8)
-            hint.append(key.span.bytes)
-        }
-        return .indexHint(hint)
     }
 
     // MARK: Acts
@@ -188,7 +177,7 @@ enum StewardsWorkload {
     /// Puts the first records of `bulk`, without values.
     static func fill(_ count: Int) -> Command { write((0..<count).map { operation(.put, $0) }) }
 
-    /// One record, on either side of the cursor after a build's first step.
+    /// One of the last records.
     static func bulkWrite(_ dice: inout Dice) -> Command {
         let (number, name) = (424 + dice.below(176), Value.string("N\(dice.below(9))"))
         return write([

@@ -13,7 +13,7 @@ extension World {
         return nil
     }
 
-    /// The marks' sums are the model's, and each index holds exactly the entries of the records up to its cursor.
+    /// The marks' sums are the model's, and each index that is ready holds exactly the entries of its records.
     func audit(_ view: borrowing ReadView, of node: NodeID) throws(StoreError) {
         let index = view.state.position.index
         var usage = ModelUsage()

@@ -6,7 +6,7 @@ import Store
 /// What a history with indexes has besides its writes. `StoreLife` makes checkpoints at the entries 20, 45 and 100 and
 /// installs a snapshot of entry 90: each of them has an index that is being built or cleared.
 extension StoreHistory {
-    /// More records than one step takes, so that the keys of the writes lie on both sides of a build's cursor.
+    /// More records than one step takes, so that an index is not built by the entry that declares it.
     func load(_ dataset: DatasetID) throws {
         try write((0..<600).map { WriteOperation(kind: .put, dataset: dataset, key: Array("u\($0)".utf8), fields: []) })
         try write([Self.claim("a", dataset)])
@@ -23,11 +23,8 @@ extension StoreHistory {
             let index = try store.withReadView { view throws(StoreError) in try view.nextIndexWork(isLowOnSpace: false)
             }
             guard let index else { throw failure("no index needs a step") }
-            try apply(.indexStep(index: index))
-            var hint = IndexHint(index: index)
-            for key in ["u99", "u590", "absent"].map({ Array($0.utf8) }) { hint.append(key.span.bytes) }
-            try apply(.indexHint(hint))
-        case 5, 35, 65, 95:
+            try apply(.indexReady(index))
+        case 45, 65, 95:
             guard case .rejected(let rejection)? = try write([Self.claim("u\(turn)", dataset)]),
                 rejection.reason == .duplicate
             else { throw failure("a duplicate is not refused") }

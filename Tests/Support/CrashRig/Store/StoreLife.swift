@@ -102,6 +102,8 @@ final class StoreLife {
         while store.applied.position.index.rawValue < index {
             let start = Int(store.applied.position.index.rawValue)
             _ = try store.apply(Array(history.entries[start..<min(index, start + Int.random(in: 1...6, using: &random))]))
+            // So a stop finds a build at any point, and the entry that ends it finds it unfinished or not.
+            while store.hasIndexWork, random.next() % 3 == 0 { try store.workOnIndexes(mayGrow: true) }
             disk.look()
             try checkAlive()
         }
