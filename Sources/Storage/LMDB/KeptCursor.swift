@@ -64,7 +64,7 @@ extension WriteTransaction {
     /// Whether the key is above all others. If so, `set` appends it and the ascending keys after it.
     package borrowing func isBeyondLast(_ database: Database, _ key: borrowing RawSpan) throws(LMDBError) -> Bool {
         unsafe kept.isAtEnd = false
-        _ = try unsafe find(database, key)
+        _ = try find(database, key)
         return unsafe kept.isAtEnd
     }
 
