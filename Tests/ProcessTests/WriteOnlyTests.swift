@@ -75,6 +75,21 @@ extension ProcessTests {
         #expect(piped.status == 65 && piped.errors.contains("--format csv or --format jsonl"), "\(piped.errors)")
     }
 
+    /// An exact import has no first pass, so its rows are judged one by one.
+    @Test func aWriterThatCannotReadClearsNoFieldUnasked() async throws {
+        let world = try await World.ready(), partner = Self.partner
+        let code = try await datasetWithSecret(world, ["count"], isRequired: false)
+        _ = try await world.succeed(["put", code, "1", "name=a", "secret=kept"], as: DemoCatalogue.home.identity)
+        let file = "\(world.folder)/\(code).jsonl"
+        try Files.write("{\"key\":\"1\",\"name\":\"b\"}\n", to: file)
+        let result = try await world.run(["import", code, "-f", file, "--exact"], as: partner.identity)
+        #expect(result.status == 65 && result.errors.contains("must name every field"), "\(result.errors)")
+        let get = ["get", code, "1", "-o", "json"]
+        #expect(try await world.succeed(get, as: DemoCatalogue.home.identity).contains("\"kept\""))
+        _ = try await world.succeed(["import", code, "-f", file, "--whole"], as: partner.identity)
+        #expect(try await !world.succeed(get, as: DemoCatalogue.home.identity).contains("\"kept\""))
+    }
+
     /// Whichever comes first: what the owner writes at the same time stays.
     @Test func anImportErasesNothingThatIsWrittenMeanwhile() async throws {
         let world = try await World.ready(), partner = Self.partner

@@ -245,6 +245,7 @@ package final class Importer {
         var batch = ImportBatch(number: nextNumber, lastLine: progress.line)
         nextNumber += 1
         batch.records.reserveCapacity(options.batchRecords)
+        let needsEveryField = dataset.needsEveryField(isWhole: options.isWhole)
         // Lines without a record count too, so that a file of rejects does not gather in memory.
         while batch.read < options.batchRecords, batch.bytes < Self.batchBytes {
             let row: (line: Int, outcome: RecordMapping.Outcome)?
@@ -263,6 +264,10 @@ package final class Importer {
             switch row.outcome {
             case let .rejected(rejects): batch.rejects += rejects
             case let .record(record):
+                if needsEveryField, let reject = dataset.rejectOfIncomplete(record) {
+                    batch.rejects.append(reject)
+                    continue
+                }
                 if options.isDryRun, !options.isPlan, let reject = dataset.foreseenReject(of: record) {
                     batch.rejects.append(reject)
                     continue

@@ -106,6 +106,12 @@ package struct OpenedFile {
         let keeping = dataset.fieldsKept(isWhole: isWhole)
         kept = surveyed.missing.filter { keeping.contains($0.id) }
         cleared = surveyed.missing.filter { !keeping.contains($0.id) && dataset.schema.field($0.id) != nil }
+        if dataset.needsEveryField(isWhole: isWhole), !cleared.isEmpty {
+            let names = cleared.map(\.name).joined(separator: ", ")
+            throw FileRefusal(
+                "without the right to get or scan, the fields that the file lacks cannot be kept (\(names))",
+                remedy: "add their columns, or give \(option: "whole") to clear them")
+        }
         if versions(of: dataset) != nil { downloadedKeys = try surveyed.versionedKeys() }
     }
 

@@ -91,7 +91,7 @@ import Testing
     @Test(
         arguments: [
             (false, [.get, .write], ["note", "secret"], []), (true, [.get, .write], ["secret"], ["note"]),
-            (false, [.write], [], ["note", "secret"]),
+            (true, [.write], [], ["note", "secret"]),
         ] as [(Bool, DatasetActions, [String], [String])])
     func missingFieldsAreKeptOrCleared(
         _ isWhole: Bool, _ actions: DatasetActions, _ kept: [String], _ cleared: [String]
@@ -99,5 +99,14 @@ import Testing
         let file = try await open(Self.csv, isExact: false, isWhole: isWhole, actions: actions)
         #expect(file.kept.map(\.name) == kept && file.cleared.map(\.name) == cleared)
         #expect(file.lastLine == 2 && file.keys?.count == 1)
+    }
+
+    @Test func aWriterThatCannotReadMustNameEveryField() async throws {
+        let refusal = await #expect(throws: FileRefusal.self) {
+            _ = try await open(Self.csv, isExact: false, actions: [.write])
+        }
+        #expect(refusal?.message.hasSuffix("cannot be kept (note, secret)") == true)
+        let whole = try await open("code,name,note,secret\na,An,,\n", isExact: false, actions: [.write])
+        #expect(try firstKey(whole) == "a")
     }
 }

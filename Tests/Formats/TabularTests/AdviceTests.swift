@@ -70,7 +70,7 @@ import Testing
                 && !Self.unrelated.contains(where: literal.pieces[0].hasPrefix)
         }
         #expect(texts.count > 60)
-        #expect(all.count - texts.count == 34, "follow the new advice in a test with a cluster, then count it here")
+        #expect(all.count - texts.count == 35, "follow the new advice in a test with a cluster, then count it here")
         // A text that the sources have twice needs two cases.
         for text in texts {
             let needed: Int = texts.count { $0.pieces == text.pieces }
