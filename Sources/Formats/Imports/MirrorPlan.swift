@@ -29,6 +29,9 @@ package struct MirrorPlan: Sendable {
     /// Records that the dataset had.
     package private(set) var records = 0
 
+    /// A plan that removes nothing.
+    package init() {}
+
     /// Scans the key of each record that the caller sees, and keeps those that the file lacks.
     ///
     /// - Parameter keys: of the file.

@@ -11,6 +11,8 @@ package struct OpenedFile {
     package private(set) var assumptions: [OptionText] = []
     /// The keys of the file. With the hint `isExact`, nil unless `needsKeys` asks for them.
     package private(set) var keys: KeyHashes?
+    /// Whether rows are rejected and `keys` lacks theirs, so that it does not show which records the file lacks.
+    package private(set) var lacksKeys: Bool = false
     /// The line of the last record. Nil with the hint `isExact`.
     package private(set) var lastLine: Int?
     /// Fields that the file does not name and that keep their values in existing records. Empty with the hint
@@ -51,7 +53,10 @@ package struct OpenedFile {
             let format = if let given = hints.format { given } else { try Self.exactFormat(of: file) }
             try self.init(exact: TextBlocks(file), format, hints, for: dataset, isWhole: isWhole)
             if needsKeys {
-                keys = try OpenedFile(exact: TextBlocks(file), format, hints, for: dataset, isWhole: isWhole).readKeys()
+                let first = try OpenedFile(exact: TextBlocks(file), format, hints, for: dataset, isWhole: isWhole)
+                let found = try first.readKeys()
+                keys = found.keys
+                lacksKeys = found.hasRejects
             }
             return
         }
@@ -100,6 +105,7 @@ package struct OpenedFile {
     private init(_ surveyed: SurveyedFile, for dataset: DatasetDescription, isWhole: Bool) throws(FileRefusal) {
         records = try surveyed.records(requiresAll: dataset.takesWholeRecords(isWhole))
         (assumptions, keys, lastLine) = (surveyed.assumptions, surveyed.keys, surveyed.lastLine)
+        lacksKeys = surveyed.rows > 0 && surveyed.keys.count == 0
         shortenedLine = surveyed.shortenedLine
         origin = surveyed.origin
         self.surveyed = surveyed
@@ -222,13 +228,14 @@ package struct OpenedFile {
     }
 
     /// Reads all records. One that is rejected gives no key.
-    private func readKeys() throws(FileRefusal) -> KeyHashes {
+    private func readKeys() throws(FileRefusal) -> (keys: KeyHashes, hasRejects: Bool) {
         var keys = KeyHashes()
+        var hasRejects = false
         while let (_, outcome) = try records.next() {
-            if case let .record(record) = outcome { keys.insert(record.key) }
+            if case let .record(record) = outcome { keys.insert(record.key) } else { hasRejects = true }
         }
         keys.sort()
-        return keys
+        return (keys, hasRejects)
     }
 
     /// The format of an export, by the file's name or else by its first character: CSV never begins with `{`.

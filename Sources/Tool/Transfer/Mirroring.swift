@@ -30,6 +30,11 @@ package struct Mirroring {
             error.details.append("--mirror would remove the records that are not read; nothing was written")
             throw error
         }
+        // After a reject nothing is removed, and the import tells its cause.
+        guard !input.lacksKeys else {
+            plan = MirrorPlan()
+            return
+        }
         guard let keys = input.keys, keys.count > 0 else {
             throw CommandError.badData(
                 "\(file) has no records: --mirror would remove all of \(dataset.code)",

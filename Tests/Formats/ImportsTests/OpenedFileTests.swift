@@ -22,7 +22,8 @@ import Testing
             schema: Schema(version: 1, fields: fields), writeOnly: [FieldID(3)])
         var hints = ReadingHints()
         (hints.isExact, hints.format) = (isExact, format)
-        return try await OpenedFile(InputFile(Array(text.utf8), name: name), hints, for: dataset, isWhole: isWhole) {
+        let file = InputFile(Array(text.utf8), name: name)
+        return try await OpenedFile(file, hints, for: dataset, isWhole: isWhole, needsKeys: true) {
             _ in
             nil
         } codeDigits: {
@@ -76,6 +77,15 @@ import Testing
     @Test(arguments: [csv, "\u{FEFF}" + csv, json, "\u{FEFF}" + json, "\r\n " + json], ["the file", "export.txt"])
     func anExportIsKnownByItsBeginningIfItsNameSaysNothing(_ text: String, _ name: String) async throws {
         #expect(try firstKey(await open(text, named: name)) == "a")
+    }
+
+    @Test func aRejectedRowIsNotTakenForAMissingOne() async throws {
+        let unknown = #"{"code":"b","email":null}"# + "\n"
+        for (text, lacksKeys) in [
+            (Self.json, false), ("code,name\n", false), (unknown, true), (Self.json + unknown, true),
+        ] {
+            #expect(try await open(text).lacksKeys == lacksKeys, "\(text)")
+        }
     }
 
     @Test func theOptionComesBeforeTheNameAndTheNameBeforeTheBeginning() async throws {
