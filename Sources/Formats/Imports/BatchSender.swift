@@ -29,6 +29,8 @@ struct BatchOutcome: Sendable {
     var rejects: [Reject] = []
     /// The records among the rejects whose unique values another record had.
     var duplicates: [MappedRecord] = []
+    /// The rows of which some cells were sent, and others conflict.
+    var splitLines: Set<Int> = []
     /// For the `ImportPlan`.
     var changes: [RecordChange] = []
     /// See `ImportPlan.changedAt`.
@@ -48,9 +50,22 @@ struct BatchOutcome: Sendable {
         unchanged += other.unchanged
         rejects += other.rejects
         duplicates += other.duplicates
+        splitLines.formUnion(other.splitLines)
         changes += other.changes
         index = max(index, other.index)
         failure = failure ?? other.failure
+    }
+
+    /// Takes the rows that were written in part out of `written`, and says so in their rejects. Returns their number.
+    mutating func separatePartlyWritten() -> Int {
+        guard !splitLines.isEmpty else { return 0 }
+        let lines = splitLines.subtracting(rejects.filter { $0.rule != .conflict }.map(\.line))
+        for index in rejects.indices where lines.contains(rejects[index].line) {
+            rejects[index].message = "the value was changed after the download: only the row's other edits are written"
+        }
+        written -= lines.count
+        splitLines = []
+        return lines.count
     }
 }
 

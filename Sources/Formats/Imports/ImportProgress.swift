@@ -11,6 +11,8 @@ package struct ImportProgress: Equatable, Sendable {
     /// Those of `written` that had the file's values already, perhaps from an interrupted attempt.
     package var unchanged: Int = 0
     package var rejected = 0
+    /// Those of `rejected` whose other edits were written although some conflict.
+    package var partlyWritten: Int = 0
     /// The log index of the last write.
     package var index: UInt64 = 0
     /// The log index of the first write; nil before it, and 0 if an interrupted run has not saved it.

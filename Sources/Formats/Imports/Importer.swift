@@ -307,6 +307,8 @@ package final class Importer {
     }
 
     private func settle(_ outcome: BatchOutcome) {
+        var outcome = outcome
+        progress.partlyWritten += outcome.separatePartlyWritten()
         progress.line = max(progress.line, outcome.lastLine)
         progress.read += outcome.read
         progress.written += outcome.written

@@ -36,6 +36,7 @@ extension OpenAPIDocument {
                     "unchanged": number("Written records that had these values already; 0 unless you are the owner"),
                     "outdated": number("Always 0"),
                     "rejected": number("Records that were not written, or only in part"), "dryRun": ["type": "boolean"],
+                    "partlyWritten": number("Rejected rows whose other edits were written; absent if there are none"),
                     "assumed": texts("What the file left open, and how it was read"),
                     "kept": texts("Fields that the file does not name: they keep their values"),
                     "cleared": texts("The same fields, where they were cleared"),

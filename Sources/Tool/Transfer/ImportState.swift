@@ -57,7 +57,7 @@ package struct ImportState: Equatable, Sendable {
             "prefix": .int(Int64(file.prefix)), "line": .int(Int64(progress.line)), "read": .int(Int64(progress.read)),
             "written": .int(Int64(progress.written)), "rejected": .int(Int64(progress.rejected)), "index": .int(Int64(progress.index)),
             "rejects_bytes": .int(Int64(rejectsBytes)), "reading": options.document, "whole": .bool(isWhole),
-            "unchanged": .int(Int64(progress.unchanged)),
+            "unchanged": .int(Int64(progress.unchanged)), "partly_written": .int(Int64(progress.partlyWritten)),
             "mirror": .bool(isMirror), "first_index": .int(Int64(progress.firstIndex ?? 0)),
             "cluster_id": clusterID.map(Document.string) ?? .null, "dataset_id": datasetID.map(Document.int) ?? .null,
         ]
@@ -88,6 +88,7 @@ package struct ImportState: Equatable, Sendable {
         progress.read = try number("read")
         progress.written = try number("written")
         progress.unchanged = document["unchanged"] == nil ? 0 : try number("unchanged")
+        progress.partlyWritten = document["partly_written"] == nil ? 0 : try number("partly_written")
         progress.rejected = try number("rejected")
         progress.index = UInt64(try number("index"))
         if progress.index > 0 { progress.firstIndex = UInt64(clamping: document["first_index"]?.int ?? 0) }

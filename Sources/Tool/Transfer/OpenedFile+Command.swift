@@ -66,7 +66,8 @@ extension OpenedFile {
             let more = plan.count(.new) - plan.newKeys.count
             if more > 0 { StandardStreams.tell("  \(Message("and \(HumanText.grouped(more)) more"))") }
         }
-        if hasVersions, !isDryRun, summary.progress.written > summary.progress.unchanged {
+        let progress = summary.progress
+        if hasVersions, !isDryRun, progress.written + progress.partlyWritten > progress.unchanged {
             StandardStreams.note("download the workbook again for further edits: this one cannot take an edit back")
         } else if !isDryRun, let advice = adviceOnUneditedRows(in: dataset) {
             StandardStreams.note(.relayed(advice.commandLine))

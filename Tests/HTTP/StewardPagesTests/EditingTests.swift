@@ -106,6 +106,21 @@ import Testing
         #expect(try await stored("hai")["A1"] == ["a", "theirs"])
     }
 
+    @Test func aRowThatIsWrittenInPartIsCountedOnce() async throws {
+        let fields = ["a", "b"].map { "{name: \($0), kind: string, sensitivity: public}" }.joined(separator: ", ")
+        try office.apply("{kind: dataset, code: nua, owner: owner, class: open, fields: [\(fields)]}")
+        try office.load("nua", ["key,a,b", "A1,a,b"])
+        var sheet = try await EditedSheet(of: "nua", by: clerk)
+        for column in 1...2 { sheet.rows[0][column] = "mine" }
+        try office.load("nua", ["key,b", "A1,theirs"])
+        let result = try imported(sheet.csv, "nua", "-o", "json")
+        #expect(result.status == 65)
+        for text in [#""written": 0"#, #""rejected": 1"#, #""partly_written": 1"#, "b: the value was changed"] {
+            #expect(result.text.contains(text), "\(result.text)")
+        }
+        #expect(try await stored("nua") == ["A1": ["mine", "theirs"]])
+    }
+
     @Test func oneChoiceSettlesMoreConflictsThanThePageShows() async throws {
         let fields = ["a", "b"].map { "{name: \($0), kind: string, sensitivity: public}" }.joined(separator: ", ")
         try office.apply("{kind: dataset, code: dem, owner: owner, class: open, fields: [\(fields)]}")

@@ -50,7 +50,14 @@ struct BatchComparison: Sendable {
             case .gone: message = "the record was deleted after the download"
             case .conflict where rules.hasForeignVersions: message = "the record has other values"
             case .conflict where changes.count == 1: message = "the record was written after the download"
-            case .conflict: message = "a value was changed after the download, and is not written"
+            case .conflict:
+                outcome.splitLines.insert(change.line)
+                outcome.rejects += change.operation.fields.map { field in
+                    Reject(
+                        line: change.line, column: reader.dataset.schema.field(field.id)?.name, rule: .conflict,
+                        message: "a value was changed after the download, and is not written")
+                }
+                return nil
             }
             outcome.rejects.append(Reject(line: change.line, rule: .conflict, message: message))
             return nil

@@ -159,6 +159,7 @@ package struct FileUpload: Sendable {
             .init("unchanged", .int(Int64(progress.unchanged))), .init("rejected", .int(Int64(progress.rejected))),
         ]
         if input.versions(of: view.description) != nil { members.append(.init("outdated", 0)) }
+        if progress.partlyWritten > 0 { members.append(.init("partlyWritten", .int(Int64(progress.partlyWritten)))) }
         if arguments.isDryRun { members.append(.init("dryRun", true)) }
         members.append(.init("assumed", .array(input.assumptions.map { .string($0.form) })))
         for (name, fields) in [("kept", input.kept), ("cleared", input.cleared)] where !fields.isEmpty {

@@ -362,6 +362,7 @@ struct ImportCommand: AsyncParsableCommand {
         let place: Int? = output.output == .csv ? nil : members.firstIndex { $0.name == "last_index" }
         members.insert(.init("first_index", .int(Int64(first))), at: place ?? members.count)
         members.insert(.init("unchanged", .int(Int64(progress.unchanged))), at: output.output == .csv ? members.count : 3)
+        if progress.partlyWritten > 0 { members.append(.init("partly_written", .int(Int64(progress.partlyWritten)))) }
         let omitted = (first == 0 ? ["first_index", "last_index"] : []) + (progress.unchanged == 0 ? ["unchanged"] : [])
         let sample = ImportSample(summary.sample, of: dataset, cleared: input.cleared)
         switch output.output {
