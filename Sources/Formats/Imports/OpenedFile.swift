@@ -231,6 +231,8 @@ package struct OpenedFile {
     private func readKeys() throws(FileRefusal) -> (keys: KeyHashes, hasRejects: Bool) {
         var keys = KeyHashes()
         var hasRejects = false
+        // The import may accept such a row, and `hasRejects` must hold for it too.
+        records.keepWithheld()
         while let (_, outcome) = try records.next() {
             if case let .record(record) = outcome { keys.insert(record.key) } else { hasRejects = true }
         }
