@@ -22,7 +22,8 @@ import Testing
             schema: Schema(version: 1, fields: fields), writeOnly: [FieldID(3)])
         var hints = ReadingHints()
         (hints.isExact, hints.format) = (isExact, format)
-        return try await OpenedFile(InputFile(Array(text.utf8), name: name), hints, for: dataset, isWhole: isWhole) {
+        let file = InputFile(Array(text.utf8), name: name)
+        return try await OpenedFile(file, hints, for: dataset, isWhole: isWhole, needsKeys: true) {
             _ in
             nil
         } codeDigits: {
@@ -78,6 +79,15 @@ import Testing
         #expect(try firstKey(await open(text, named: name)) == "a")
     }
 
+    @Test func aRejectedRowIsNotTakenForAMissingOne() async throws {
+        let unknown = #"{"code":"b","email":null}"# + "\n"
+        for (text, lacksKeys) in [
+            (Self.json, false), ("code,name\n", false), (unknown, true), (Self.json + unknown, true),
+        ] {
+            #expect(try await open(text).lacksKeys == lacksKeys, "\(text)")
+        }
+    }
+
     @Test func theOptionComesBeforeTheNameAndTheNameBeforeTheBeginning() async throws {
         #expect(try firstKey(await open(Self.csv, named: "a.jsonl", format: .csv)) == "a")
         for name in ["a.jsonl", "a.ndjson"] {
@@ -91,7 +101,7 @@ import Testing
     @Test(
         arguments: [
             (false, [.get, .write], ["note", "secret"], []), (true, [.get, .write], ["secret"], ["note"]),
-            (false, [.write], [], ["note", "secret"]),
+            (true, [.write], [], ["note", "secret"]),
         ] as [(Bool, DatasetActions, [String], [String])])
     func missingFieldsAreKeptOrCleared(
         _ isWhole: Bool, _ actions: DatasetActions, _ kept: [String], _ cleared: [String]
@@ -99,5 +109,14 @@ import Testing
         let file = try await open(Self.csv, isExact: false, isWhole: isWhole, actions: actions)
         #expect(file.kept.map(\.name) == kept && file.cleared.map(\.name) == cleared)
         #expect(file.lastLine == 2 && file.keys?.count == 1)
+    }
+
+    @Test func aWriterThatCannotReadMustNameEveryField() async throws {
+        let refusal = await #expect(throws: FileRefusal.self) {
+            _ = try await open(Self.csv, isExact: false, actions: [.write])
+        }
+        #expect(refusal?.message.hasSuffix("cannot be kept (note, secret)") == true)
+        let whole = try await open("code,name,note,secret\na,An,,\n", isExact: false, actions: [.write])
+        #expect(try firstKey(whole) == "a")
     }
 }
