@@ -6,32 +6,33 @@ import Store
 struct BuildPoll {
     /// Nil while this node builds, or has nothing to build.
     var index: UInt32?
-    /// Only looked up, so their order decides nothing.
-    var prepared: Set<NodeID> = []
+    /// Until when each member's answer counts, since a restart or a rewrite discards a build. Only looked up.
+    var prepared: [NodeID: MonotonicTime] = [:]
     var next: MonotonicTime = MonotonicTime(nanoseconds: 0)
 }
 
 /// The leader proposes that an index is ready when it, a majority of the voters and the healthy query nodes have
 /// prepared it. That only saves them from waiting: any member can apply the entry, by finishing its build first.
 extension ReplicaLoop {
-    private static let askMilliseconds: UInt64 = 50, proposeAgainMilliseconds: UInt64 = 1_000
+    private static let askMilliseconds: UInt64 = 50, answerMilliseconds: UInt64 = 500
+    private static let proposeAgainMilliseconds: UInt64 = 1_000
 
     func note(preparedIndex index: UInt32?) {
-        builds = BuildPoll(index: index, prepared: [options.node])
+        builds = BuildPoll(index: index)
         tendBuild(host.now())
     }
 
     func tendBuild(_ now: MonotonicTime) {
         guard let index = builds.index, core.status.role == .leader, now >= builds.next else { return }
         let membership = core.membership
-        let missing = core.followers.filter { $0.isActive && !builds.prepared.contains($0.id) }.map(\.id)
-        let awaitsQueryNode = missing.contains {
-            membership.member($0)?.clientAddress.isEmpty == false && !vitals.isImpaired($0)
+        func isPrepared(_ node: NodeID) -> Bool { node == options.node || builds.prepared[node] ?? now > now }
+        let active = core.followers.filter(\.isActive).map(\.id)
+        let awaitsQueryNode = active.contains {
+            membership.member($0)?.clientAddress.isEmpty == false && !vitals.isImpaired($0) && !isPrepared($0)
         }
-        guard !awaitsQueryNode, 2 * membership.voters.count(where: builds.prepared.contains) > membership.voters.count
-        else {
+        guard !awaitsQueryNode, 2 * membership.voters.count(where: isPrepared) > membership.voters.count else {
             builds.next = now.adding(milliseconds: Self.askMilliseconds)
-            for node in missing { context.send(.buildQuestion(index: index), to: node) }
+            for node in active { context.send(.buildQuestion(index: index), to: node) }
             return
         }
         builds.next = now.adding(milliseconds: Self.proposeAgainMilliseconds)
@@ -44,6 +45,6 @@ extension ReplicaLoop {
     }
 
     func hear(preparedIndex index: UInt32, from node: NodeID) {
-        if builds.index == index { builds.prepared.insert(node) }
+        if builds.index == index { builds.prepared[node] = host.now().adding(milliseconds: Self.answerMilliseconds) }
     }
 }
