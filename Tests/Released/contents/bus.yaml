@@ -48,6 +48,7 @@ code: cho
 name: Chợ và siêu thị
 owner: so-tai-chinh
 class: open
+keySensitivity: public
 key: ma
 about:
   nameEnglish: Markets

@@ -42,6 +42,7 @@ kind: masterData
 code: dan-cu
 owner: so-tai-chinh
 class: sharedByDefault
+keySensitivity: public
 fields:
   - {name: ho_ten, title: Họ và tên, kind: string, required: true, sensitivity: public}
   - {name: nam_sinh, kind: int64, sensitivity: internal}
