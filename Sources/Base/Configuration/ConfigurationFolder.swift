@@ -24,17 +24,10 @@ package struct ConfigurationFolder {
     package func beside(_ path: String) -> String { path.utf8.starts(with: "/".utf8) ? path : folder + path }
 
     /// The path as the program has to use it.
-    ///
-    /// - Parameter isMade: the program makes the file if it is missing, so that its folder tells the location as well.
-    package mutating func path(_ path: String, of key: String, isMade: Bool = false) -> String {
+    package mutating func path(_ path: String, of key: String) -> String {
         let beside = beside(path)
         guard beside != path else { return path }
-        var isElsewhere = FileAccess.isMissing(beside) && FileAccess.exists(path)
-        let above = Self.folder(of: path)
-        if isMade, !above.isEmpty, FileAccess.isMissing(beside), FileAccess.isMissing(path) {
-            isElsewhere = FileAccess.isMissing(folder + above) && FileAccess.exists(above)
-        }
-        guard isElsewhere else { return beside }
+        guard FileAccess.isMissing(beside), FileAccess.exists(path) else { return beside }
         warnings.append(
             "\(file): \(key) was found in the working directory, not in \(folder); write \(key) = \"\(Self.absolute(path))\""
         )

@@ -29,7 +29,6 @@ import Testing
                 #expect(paths.path("data", of: "data") == start + "data")
                 #expect(paths.path("../none", of: "data") == start + "../none")
                 #expect(paths.path("/data", of: "data") == "/data")
-                #expect(paths.path("log/audit", of: "audit", isMade: true) == start + "log/audit")
                 #expect(paths.warnings.isEmpty)
             }
         }
@@ -42,10 +41,8 @@ import Testing
         try withFiles([deep + "/khod.toml", "old/data/identity"]) { folder, relative in
             var paths = ConfigurationFolder(of: "\(folder)/\(deep)/khod.toml")
             #expect(paths.path(relative + "/old/data", of: "data") == relative + "/old/data")
-            // A file that the node makes anew, as after a rotation, stays in its folder.
-            #expect(paths.path(relative + "/old/audit", of: "audit", isMade: true) == relative + "/old/audit")
             #expect(paths.path(relative + "/old/none", of: "data") == "\(folder)/\(deep)/\(relative)/old/none")
-            #expect(paths.warnings.count == 2)
+            #expect(paths.warnings.count == 1)
             #expect(
                 paths.warnings.first?.hasPrefix("\(folder)/\(deep)/khod.toml: data was found in the working directory")
                     == true)
