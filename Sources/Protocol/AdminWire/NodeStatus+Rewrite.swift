@@ -46,7 +46,7 @@ package struct RewriteStatus: AdminObject {
     /// A dataset whose records still have the values of deleted fields.
     package struct Removal: AdminObject {
         package var dataset: String = ""
-        /// How far their removal is; nil if it waits for a higher cluster level.
+        /// How far their removal is; nil from a node of release 0.8.0 that waits for a higher cluster level.
         package var percent: Int64?
 
         package init() {}
