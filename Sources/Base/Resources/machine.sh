@@ -332,6 +332,9 @@ backup() {
     done
 }
 
+# Unlike the timer's unit, it needs no store, and does not skip a day that has a backup.
+backup_now() { as_kho kho node backup --local /var/backups/kho --verify >&2; }
+
 drill() { start_unit kho-drill start; }
 
 position() { as_kho kho node recover --config $config --dry-run --force --timeout 1s -o json; }

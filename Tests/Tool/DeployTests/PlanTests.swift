@@ -75,6 +75,9 @@ import Testing
             #expect(world.isDeployed, "step \(end)")
         }
         var situation = start.situation
+        // The store is down.
+        for index in situation.machines.indices { situation.machines[index].archives = false }
+        #expect(Plan(situation).steps.last == .upgrade(backingUp: "n1"))
         situation.absent = ["n5"]
         #expect(Plan(situation).steps == [] && Plan(situation).obstacle == .down(["n5"]))
     }

@@ -111,7 +111,8 @@ struct Plan {
         stop(where: \.isStale)
         prepare(hasSecrets: hasSecrets)
         startIdle()
-        steps.append(.upgrade(backingUp: cluster.isJustRestored ? nil : own.first(where: \.archives)?.name))
+        let keeper = own.first(where: \.archives) ?? own.first { $0.part != .query } ?? own.first
+        steps.append(.upgrade(backingUp: cluster.isJustRestored ? nil : keeper?.name))
         return true
     }
 

@@ -216,7 +216,7 @@ struct StepRunner {
         let status = try await ClusterStatus.take(secrets.administration(at: members))
         // The plan cannot know the level while outdated nodes run.
         guard status.level < Level.oldestServed.rawValue else { return }
-        try connections.expect(on: machines) { Bundle(["start_unit", "kho-backup", "start"], for: $0.name) }
+        try connections.expect(on: machines) { Bundle(["backup_now"], for: $0.name) }
         let others = status.nodes.map(\.name).filter { !names.contains($0) }
         try kho(["cluster", "upgrade", "--yes", "--timeout", "10m"] + others.flatMap { ["--without", $0] })
     }
