@@ -57,7 +57,7 @@ package struct Restoration {
                 StandardStreams.note("the cluster has been restored already")
                 if !isDryRun { try activate(file) }
             } else {
-                if isOrdinary { try checkIsLost(session, voters: voters) }
+                if isOrdinary { try await checkIsLost(session, voters: voters) }
                 guard try await begin(in: session, at: target, consent) else { return }
                 consent.yes = true
                 // Only the restored data tells the old cluster's addresses.
@@ -117,11 +117,17 @@ package struct Restoration {
     }
 
     /// - Parameter voters: those of the file, which count if no member answers.
-    private func checkIsLost(_ session: Session, voters: [String]) throws(CommandError) {
+    private func checkIsLost(_ session: Session, voters: [String]) async throws(CommandError) {
         let found = session.found
         let names = found.status?.voters.map(\.name) ?? voters
         let isMajorityLeft = found.own.count { names.contains($0.name) } > names.count / 2
-        guard found.status?.leader != nil || isMajorityLeft && !force else { return }
+        var hasLeader = found.status?.leader != nil
+        // Outdated nodes give no status.
+        if !hasLeader, found.own.contains(where: \.isOutdated) {
+            let leaders = try await Secrets(of: session.file).leaders(at: session.file.nodes.map(\.admin))
+            hasLeader = leaders.contains { $0.clusterID == found.clusterID }
+        }
+        guard hasLeader || isMajorityLeft && !force else { return }
         if site == nil { session.warnOfOtherSite() }
         throw CommandError(
             8005, "a majority of the voters is left, so the cluster is not lost",
@@ -152,6 +158,9 @@ package struct Restoration {
             $0.name == first && $0.report.has("file", MachineReport.transport)
         }
         if !preparation.steps.isEmpty, !(isDryRun && canRead) {
+            if session.found.own.contains(where: \.isOutdated) {
+                StandardStreams.note("these steps stop the old release; if the restoration is refused, run kho deploy")
+            }
             try session.approve(preparation, consent)
             try await session.run(preparation.steps)
             try await session.inspect()
