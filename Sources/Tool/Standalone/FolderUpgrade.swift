@@ -15,8 +15,11 @@ struct FolderUpgrade {
 
     /// Needs a leader.
     ///
-    /// - Parameter backsUp: false for data that was just restored, whose source is its backup.
-    func run(backsUp: Bool) async throws {
+    /// - Parameters:
+    ///   - backsUp: false for data that was just restored, whose source is its backup.
+    ///   - silent: members that follow when they return with this release. Without this folder's nodes, nobody could
+    ///     remove them.
+    func run(backsUp: Bool, without silent: [String]) async throws {
         StandardStreams.note("this data is of an older release, and is upgraded now")
         if backsUp {
             let file: String = layout.folder.file("before-upgrade-\(WallClock.now() / 1_000).kho")
@@ -27,7 +30,7 @@ struct FolderUpgrade {
                 is well
                 """)
         }
-        try await kho(["cluster", "upgrade", "--yes"])
+        try await kho(["cluster", "upgrade", "--yes"] + silent.flatMap { ["--without", $0] })
     }
 
     private func kho(_ words: [String]) async throws {

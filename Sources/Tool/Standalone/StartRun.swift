@@ -111,7 +111,8 @@ final class StartRun {
     @discardableResult
     private func upgradeIfUnserved(backsUp: Bool) async throws -> Bool {
         guard try await !until({ [cluster] in try await cluster.isServed() }) else { return false }
-        try await FolderUpgrade(layout: layout, supervisor: supervisor, lock: lock).run(backsUp: backsUp)
+        let upgrade = FolderUpgrade(layout: layout, supervisor: supervisor, lock: lock)
+        try await upgrade.run(backsUp: backsUp, without: try await cluster.silentOthers())
         return true
     }
 

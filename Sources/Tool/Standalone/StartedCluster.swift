@@ -93,6 +93,12 @@ struct StartedCluster: Sendable {
         return false
     }
 
+    /// The members that were added to the folder's two, and do not answer.
+    func silentOthers() async throws(CommandError) -> [String] {
+        let silent = try await ClusterStatus.take(storage).nodes.filter { $0.answer == nil }.map(\.name)
+        return silent.filter { $0 != layout.storage.name && $0 != layout.query.name }
+    }
+
     /// Throws `Wait` until the query node has applied this index and serves clients.
     func expectServing(from index: Int64) async throws(Wait) {
         guard let replica = try await ask(layout.admin[1], .nodeStatus).replica, replica.leader != 0,
