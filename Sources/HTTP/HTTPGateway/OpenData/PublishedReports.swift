@@ -28,7 +28,7 @@ final class PublishedReports: Sendable {
     /// What is published; nil if the cluster cannot be asked. It is not kept here, but with each `OpenDataCopy`.
     func publication() async -> Publication? {
         do throws(Problem) { return try Self.decode(try await fetch(.published, .null)) as Publication } catch {
-            // A node that does not know the query publishes nothing.
+            // After a refusal nothing is published. An outage says nothing about that.
             return [.serviceUnavailable, .gatewayTimeout, .tooManyRequests].contains(error.status) ? nil : Publication()
         }
     }

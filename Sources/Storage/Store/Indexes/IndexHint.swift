@@ -20,9 +20,6 @@ package struct IndexHint: Equatable, Sendable {
         key.withUnsafeBytes { bytes.append(contentsOf: $0) }
     }
 
-    /// Copies of the keys.
-    package var copiedKeys: [[UInt8]] { keys.map { Array(bytes[$0]) } }
-
     func encode(into out: inout ByteWriter) {
         out.write(index)
         out.write(raw: bytes)
