@@ -16,7 +16,14 @@ struct DeclaredChange {
             "--key ", "--signing-key ", renamedKey,
             in: ["owner", "consumer", "inactive", "expired", "health", "closed"].map { $0 + "-token.txt" })
         + [
-            edit("first-hour", "s/^kho start/& --accept-copy/; s/--key /--backup-key /", "Add `--accept-copy`"),
+            copied("storage.json", "kho config show", "storage"), copied("check.txt", "khod --config", "storage"),
+            copied("query.json", "kho config show", "query"), copied("config-check.txt", "kho config check", "query"),
+            lacksEnding("n1.json"), lacksEnding("n1.csv", row: "[0]"), lacksEnding("q1.json"),
+            // Without the new directory, `n1/data` would exist only in the working directory.
+            edit(
+                "first-hour",
+                "s/^kho start/& --accept-copy/; s/--key /--backup-key /; s|^kho node res|mkdir kho-data/n1/data; &|",
+                "Add `--accept-copy`"),
             edit("stewards", "s/^kho start/& --accept-copy/", "Add `--accept-copy`"),
             DeclaredChange(
                 file: "extracted.jsonl", step: ("--dataset cho", "--dataset cho --force"),
@@ -44,6 +51,20 @@ struct DeclaredChange {
 
     private static func steps(_ old: String, _ new: String, _ changelog: String, in files: [String]) -> [Self] {
         files.map { DeclaredChange(file: $0, step: (old, new), changelog: changelog) }
+    }
+
+    /// A configuration whose paths begin at the working directory is copied there.
+    private static func copied(_ file: String, _ command: String, _ role: String) -> DeclaredChange {
+        let (old, new): (String, String) = ("contents/\(role).toml", file + ".conf")
+        return DeclaredChange(
+            file: file, step: ("\(command) \(old)", "cp \(old) \(new) && \(command) \(new)"),
+            changelog: "no longer falls back on the working directory")
+    }
+
+    private static func lacksEnding(_ file: String, row: String = "") -> DeclaredChange {
+        DeclaredChange(
+            file: file, differences: [row + ".endingCertificates is missing"],
+            changelog: "no member `endingCertificates`")
     }
 
     /// A step inside one of the release's scripts, by a command of sed.

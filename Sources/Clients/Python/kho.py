@@ -1810,7 +1810,7 @@ class _Connection:
                     raise _Violation(_UNSUPPORTED_VERSION)
                 if self.welcome.features & _FEATURES != _FEATURES:
                     node = f"node {self.welcome.node} has version {self.welcome.node_version}"
-                    text = f"{node}, which lacks features that this client needs: upgrade the cluster"
+                    text = f"{node}, and this port lacks features: use a client port, or upgrade the cluster"
                     raise _Lost(text, True, KhoError(text, _UNSUPPORTED))
                 self._state.welcomed(self.welcome.streams)
                 self._splitter.bytes_max = _FRAME_BYTES

@@ -48,6 +48,8 @@ import Testing
             .catalogue(.init(actor: admin, change: .init(kind: .dataset, document: dataset))),
         ]
         _ = try store.apply(entries(commands, after: store))
+        // The lane would end its transaction for that.
+        while store.hasIndexWork { try store.workOnIndexes(mayGrow: true) }
         let catalogue = try store.withReadView { view throws(StoreError) in view.catalogue }
         let writer = try #require(catalogue.principal(path: "ops/s")).id
         let id = try #require(catalogue.dataset(code: "d")).id

@@ -108,7 +108,7 @@ struct SnapshotReception {
                 guard case .corrupt(path: "indexes", _) = error else { throw error }
                 return
             }
-            for dataset in datasets where dataset.kept != dataset.found { throw .badSnapshot("the figures of \(dataset) are not its records'") }
+            for dataset in datasets where !dataset.kept.hasRecords(of: dataset.found) { throw .badSnapshot("the figures of \(dataset) are not its records'") }
         }
     }
 

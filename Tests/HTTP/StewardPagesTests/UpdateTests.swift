@@ -39,16 +39,16 @@ import Testing
         #expect(try await stored() == before)
     }
 
-    /// A workbook without versions.
-    private func withoutVersions(_ dataset: String) throws -> [UInt8] {
+    /// A workbook of `kho export`. It has versions only if the reader may write.
+    private func exported(_ dataset: String, by reader: String) throws -> [UInt8] {
         let path = "\(office.cluster.folder)/\(SystemRandom.uint64()).xlsx"
-        try office.cluster.command(["export", dataset, "-f", path], as: "owner")
+        try office.cluster.command(["export", dataset, "-f", path], as: reader)
         return try FileAccess.bytes(path)
     }
 
     @Test func aWorkbookWithoutVersionsIsWarnedOfAfterAChangeOrDeletion() async throws {
         try office.load("xa", ["key,name", "cu,Cũ"])
-        let workbook = try withoutVersions("xa")
+        let workbook = try exported("xa", by: "tax")
         #expect(try await !clerk.upload(workbook, to: "xa").text.contains("undo a colleague"))
         try office.cluster.command(["delete", "xa", "cu", "--yes"], as: "owner")
         let back = try await clerk.upload(workbook, to: "xa")
@@ -68,7 +68,7 @@ import Testing
             """)
         try office.load("ngheo", ["key,name", "N1,Người Mẫu"])
         let savedAsCSV = try await EditedSheet(of: "ngheo", by: clerk).csv
-        for sent in [try withoutVersions("ngheo"), savedAsCSV] {
+        for sent in [try exported("ngheo", by: "owner"), savedAsCSV] {
             let page = try await clerk.upload(sent, to: "xa")
             #expect(page.text.contains("more restricted") && !page.has(button: "commit"))
         }

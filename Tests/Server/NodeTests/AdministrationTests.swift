@@ -132,6 +132,7 @@ import Wire
             // A busy machine may have a slow disk too.
             #expect(try await world.answer("node.status").get()["alarms"]?.array?.contains("AUDIT") == true)
             #expect(try await world.answer("catalogue.list", ["kind": "agency"]).get().array?.count == 1)
+            #expect(try await world.code("cluster.upgrade", [:]) == .internal)
             let gaps = try await world.answer("node.audit", [:]).get()["gaps"]?.array?.compactMap(\.string) ?? []
             #expect(gaps.contains { $0.hasPrefix("lines that could not be written before ") }, "\(gaps)")
             // A refusal is one with or without its line.

@@ -153,7 +153,7 @@ import Testing
         let indexes: [UInt32] = try #require(try world.fixture.catalogue.dataset(code: "d")).indexes.map(\.id)
         try caller.ordinary(filter)
         #expect(try caller.prepared(filter)?.effort.index == indexes[0])
-        for _ in 0..<2 { try world.fixture.apply(.indexStep(index: indexes[1])) }
+        try world.fixture.apply(.indexReady(indexes[1]))
         #expect(try caller.prepared(filter) == nil)
         try caller.ordinary(filter)
         #expect(try caller.prepared(filter)?.effort.index == indexes[1])

@@ -137,7 +137,7 @@ import Testing
         #expect(before.keys == ["r99"] && way.plan.isEmpty)
         #expect(try world.ask(Asked(order: "day"), as: "a/sys") == nil)
         let index = try #require(try world.fixture.catalogue.dataset(code: "d")).indexes[0].id
-        try world.fixture.apply(.indexStep(index: index))
+        try world.fixture.apply(.indexReady(index))
         let (after, built) = try #require(try world.ask(asked, as: "a/sys"))
         #expect(after == before && built.efforts[0].index == index)
     }

@@ -55,13 +55,10 @@ extension KhoClient {
         return try await describe("", dataset, after: DatasetID(0), deadline).datasets.first
     }
 
-    /// The dataset's newest description, with its `importTerms`.
+    /// The dataset's newest description, with its `importTerms` unless the caller is anonymous.
     package func describeForImport(_ dataset: DatasetID, deadline: Duration? = nil) async throws(KhoError) -> DatasetDescription {
         let answer = try await describe("", dataset, after: DatasetID(0), deadline, isForImport: true)
         guard let found = answer.datasets.first else { throw .node(WireError(.denied)) }
-        guard found.importTerms != nil else {
-            throw .node(WireError(.unsupported, detail: "the node tells no terms for an import: upgrade the cluster"))
-        }
         return found
     }
 

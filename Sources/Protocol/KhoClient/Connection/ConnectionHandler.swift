@@ -155,7 +155,6 @@ final class ConnectionHandler: ChannelInboundHandler {
 
     private func greeted(_ welcome: Welcome) throws(DecodingError) {
         if let code = state.welcomed(welcome) { return close(DialError(WireError(code))) }
-        if dialling.port == .client, let error = welcome.lackOfFeatures { return close(DialError(error)) }
         self.welcome = welcome
         pending = [PendingRequest?](repeating: nil, count: state.capacity + 1)
         guard dialling.port == .client else { return becomeReady(Bound(handle: 0, principal: "")) }
@@ -171,6 +170,8 @@ final class ConnectionHandler: ChannelInboundHandler {
             guard opcode == .bound else {
                 return close(opcode == .error ? DialError(try WireError(decoding: body)) : DialError("protocol error: unexpected greeting"))
             }
+            // Only now, since an administration port has no features either, and its answer to BIND names that mistake.
+            if let error = welcome?.lackOfFeatures { return close(DialError(error)) }
             return becomeReady(try Bound(decoding: body))
         }
         try deliver(opcode, stream, body)

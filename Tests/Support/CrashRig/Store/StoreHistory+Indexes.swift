@@ -19,11 +19,17 @@ extension StoreHistory {
             let columns: Document = [turn == 2 ? "name" : "fold(name)"]
             try change(.dataset, ["code": "units", "indexes": [["fields": columns, "unique": columns]]])
         // The first index is built, then the second. Then the first is cleared.
-        case 40, 70, 84:
+        case 40, 70:
+            let index = try store.withReadView { view throws(StoreError) in
+                view.catalogue.dataset(dataset)?.indexes.map(\.id).max()
+            }
+            guard let index else { throw failure("no index is declared") }
+            try apply(.indexReady(index))
+        case 84:
             let index = try store.withReadView { view throws(StoreError) in try view.nextIndexWork(isLowOnSpace: false)
             }
             guard let index else { throw failure("no index needs a step") }
-            try apply(.indexReady(index))
+            try apply(.indexStep(index: index))
         case 45, 65, 95:
             guard case .rejected(let rejection)? = try write([Self.claim("u\(turn)", dataset)]),
                 rejection.reason == .duplicate

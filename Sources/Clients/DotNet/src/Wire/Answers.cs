@@ -17,7 +17,8 @@ internal sealed record Welcome(
     {
         if (Features.HasFlag(Features.All)) return;
         throw Errors.Unsupported(
-            $"node {Node} has version {NodeVersion}, which lacks features that this client needs: upgrade the cluster");
+            $"node {Node} has version {NodeVersion}, and this port lacks features: "
+            + "use a client port, or upgrade the cluster");
     }
 }
 

@@ -21,7 +21,7 @@ final class Answers {
         void requireFeatures() {
             if ((features & Requests.FEATURES) == Requests.FEATURES) return;
             throw KhoException.unsupported("node " + node + " has version " + nodeVersion
-                    + ", which lacks features that this client needs: upgrade the cluster");
+                    + ", and this port lacks features: use a client port, or upgrade the cluster");
         }
 
         /** The body may end before them. */
