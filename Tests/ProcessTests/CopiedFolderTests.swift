@@ -62,6 +62,22 @@ import Testing
         #expect(ledger.fences.isEmpty)
     }
 
+    @Test func anOriginalThatACopyHasReplacedIsRefused() throws {
+        func shell(_ script: String) throws { try user.expect(ChildProcess.run("/bin/sh", ["-c", script, user.path])) }
+        try user.startWithWorkbook()
+        try user.expect(user.run("stop", user.path))
+        try shell(#"mv "$0" "$0.old" && cp -a "$0.old" "$0""#)
+        try user.expect(user.startCopy())
+        try user.expect(user.run("delete", "example", "0001", "--erase", "--yes", "--context", "owner"))
+        try user.expect(user.run("stop", user.path))
+        try shell(#"rm -r "$0" && mv "$0.old" "$0""#)
+        let refusal: CommandResult = try user.start()
+        #expect(refusal.status != 0 && refusal.errors.contains("was replaced by a copy"), "\(refusal.errors)")
+        try user.expect(user.startCopy())
+        try user.expect(user.run("stop", user.path))
+        try user.expect(user.start())
+    }
+
     @Test func anOriginalThatHasMovedIsFoundByItsAddress() throws {
         try copy()
         try #require(rename(user.path, user.home.path + "/moved") == 0)

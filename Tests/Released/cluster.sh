@@ -45,7 +45,7 @@ renew() {
 # Fails unless a client is refused with the remedy.
 is_refused() {
     local said status=0
-    said=$(kho count xa --context owner --timeout 1s 2>&1) || status=$?
+    said=$(timeout 20 kho export xa --context owner 2>&1) || status=$?
     echo "$status $said"
     [[ $status != 0 && $said == *'kho cluster upgrade'* ]]
 }

@@ -58,6 +58,7 @@ struct DeclaredChange {
         let (old, new): (String, String) = ("contents/\(role).toml", file + ".conf")
         return DeclaredChange(
             file: file, step: ("\(command) \(old)", "cp \(old) \(new) && \(command) \(new)"),
+            differences: file.hasSuffix(".json") ? [#".dataDirectory is string("kho/"#] : [],
             changelog: "no longer falls back on the working directory")
     }
 

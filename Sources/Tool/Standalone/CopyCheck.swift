@@ -12,6 +12,9 @@ import NodeFiles
 /// `start.home` has the folder's path and its nodes' administration addresses at the last start, one on each line.
 /// A folder that is elsewhere now was moved, unless its cluster is still found at that path, at a path that a context
 /// names, or at those addresses.
+///
+/// Accepted copies are numbered, in `start.copy` and beside the user's contexts. A folder with a lower number than the
+/// user's was replaced by a copy, even if it is the original.
 struct CopyCheck {
     private static let fileName: String = "start.home"
 
@@ -51,18 +54,37 @@ struct CopyCheck {
         }
     }
 
-    /// Throws at the first start of a copy. Its archive was copied with it, so nothing can show what it has lost.
+    /// Throws at the first start of a copy, or of a folder that a copy has replaced. Each has an archive of its own, so
+    /// nothing can show what it has lost.
     func expectNewestState() throws(CommandError) {
-        guard DirectoryStamp(directory: layout.storage.data).copyID != nil else { return }
+        let isCopy: Bool = DirectoryStamp(directory: layout.storage.data).copyID != nil
+        guard isCopy || copyNumbers.contains(where: { $0.number > copyNumbers[0].number }) else { return }
+        let copied: Message = "\(layout.storage.data) is a copy, and lacks whatever happened after it was made"
+        let replaced: Message = "\(layout.storage.data) was replaced by a copy, and lacks whatever happened there"
         throw CommandError(
-            ErrorCode.refused.rawValue,
-            "\(layout.storage.data) is a copy, and lacks whatever happened after it was made",
+            ErrorCode.refused.rawValue, isCopy ? copied : replaced,
             details: [
                 """
-                if its original has run since, erased records come back, and revoked rights and certificates are in \
-                force again: erase and revoke them before clients connect
+                if the other directory has run since, erased records come back, and revoked rights and certificates \
+                are in force again: erase and revoke them before clients connect
                 """
             ], remedy: .verbatim("\(layout.folder.command("start")) --accept-copy"))
+    }
+
+    /// Makes this folder the newest of its cluster. A full disk does not keep it from running.
+    func accept() {
+        let numbers = copyNumbers
+        let next: UInt64 = numbers.reduce(0) { max($0, $1.number) } &+ 1
+        try? numbers.forEach { try FileAccess.replace($0.file, Array("\(next)".utf8), mode: 0o600) }
+    }
+
+    /// The folder's number, and then the user's if it has a cluster.
+    private var copyNumbers: [(file: String, number: UInt64)] {
+        var files: [String] = [layout.folder.file("start.copy")]
+        if let place = Self.place(of: layout.storage), let contexts = try? Settings.requiredContextFile() {
+            files.append("\(contexts).copy-\(place.cluster)")
+        }
+        return files.map { ($0, (try? FileAccess.text($0)).flatMap { UInt64($0) } ?? 0) }
     }
 
     /// Records that the repository runs here. A full disk does not keep it from running.

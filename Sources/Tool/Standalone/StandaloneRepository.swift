@@ -46,7 +46,7 @@ package struct StandaloneRepository {
         for node in [layout.storage, layout.query] { try StartCertificates(folder.certificates).expectHost(of: node) }
         EventLoops.use(1)
         try await copies.expectNoRunningOriginal()
-        if !acceptsCopy { try copies.expectNewestState() }
+        if acceptsCopy { copies.accept() } else { try copies.expectNewestState() }
         if let warning = layout.storage.volumeWarnings.first { StandardStreams.warn(.relayed(warning)) }
         if listensAll {
             StandardStreams.warn(

@@ -106,6 +106,19 @@ extension Advice {
             Advice(
                 says: "name its encoding", target: .dataset(), file: EncodingSamples.latin1("ma,ten\nA,Müller"),
                 ways: ["--encoding <windows-1252>": "A Müller"]),
+            Advice(
+                says: "name its encoding", target: .dataset(), file: EncodingSamples.utf16("ma,ten\nA,Müller"),
+                ways: ["--encoding <utf-16le>": "A Müller"]),
+            Advice(
+                says: "name its encoding", target: .dataset(),
+                file: EncodingSamples.latin1("ma,ten,Tªn\nA,T¹p hãa Hång V©n,x"), given: "--ignore Tên",
+                ways: ["--encoding <tcvn3>": sound]),
+            Advice(
+                says: "--encoding tcvn3", target: .dataset(), file: EncodingSamples.latin1(font),
+                given: "--encoding windows-1252", ways: ["--encoding tcvn3": sound]),
+            Advice(
+                says: "--encoding vni", target: .dataset(), file: EncodingSamples.latin1("ma,ten\nA,moäc An Laïc"),
+                given: "--encoding windows-1258", ways: ["--encoding vni": "A mộc An Lạc"]),
         ]
     }
 }

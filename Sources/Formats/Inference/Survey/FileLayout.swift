@@ -150,6 +150,10 @@ struct LayoutSearch {
         }
         // With the wrong separator a row is one cell, which may still look like the key's name.
         if let refusal, best.map({ $0.header.columns.count == 1 }) ?? seen.isEmpty { throw refusal }
+        // Otherwise headings that are not UTF-8 would be refused as unknown, with the advice to ignore their columns.
+        if best?.header.columns.contains(where: { $0.name.unicodeScalars.contains("\u{FFFD}") }) == true {
+            try checkLetters(seen.filter { $0.line == best?.header.line }, form)
+        }
         if let layout = try Self.fitting(given) ?? best?.layout { return layout }
         try checkLetters(seen, form)
         throw noHeader

@@ -26,7 +26,10 @@ struct LetterCheck {
         let encoding: TextEncoding? = survey.layout.encoding
         let broken: ColumnSurvey? = encoding == .utf8 ? survey.columns.first { $0.brokenLine > 0 } : nil
         for column in survey.columns {
-            let found = damage(in: column).filter { broken == nil || $0.damage == .questionMarks }
+            // A font's bytes are valid in these encodings too.
+            let isWindows: Bool = encoding == .windows1252 || encoding == .windows1258
+            let all = isWindows ? survey.texts(column).damaged : damage(in: column)
+            let found = all.filter { broken == nil || $0.damage == .questionMarks }
             guard let worst = found.max(by: { $0.texts < $1.texts }),
                 found.reduce(0, { $0 + $1.texts }) * 10 >= survey.texts(column).texts
             else { continue }

@@ -22,7 +22,7 @@ extension FileRefusal {
         var remedy: OptionText =
             if damage == .questionMarks {
                 "save the original anew as \"CSV UTF-8\" or .xlsx: the letters are lost in this file"
-            } else if isMixed || !own.isUnicode {
+            } else if own.isUnicode ? isMixed : damage == .utf8Twice || own == .tcvn3 || own == .vni {
                 "\(retyping)"
             } else if encoding == nil {
                 "save the sheet as \"CSV UTF-8\" and read that with \(option: "encoding", repair.rawValue)"

@@ -44,7 +44,7 @@ package struct TextForm: Equatable, Sendable {
         guard text.split(maxSplits: 1, whereSeparator: { $0 == 0x0A || $0 == 0x0D }).first?.contains(0) != true else {
             throw FileRefusal(
                 "the text is not UTF-8: it has zero bytes, like a workbook or UTF-16 without a byte order mark",
-                line: 1, remedy: "save the file as UTF-8")
+                line: 1, remedy: "save the file as UTF-8, or name its encoding with \(option: "encoding")")
         }
     }
 

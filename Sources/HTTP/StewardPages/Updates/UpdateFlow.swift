@@ -50,7 +50,7 @@ struct UpdateFlow {
         guard !id.isEmpty else { return pages.form() }
         switch await phase() {
         case nil: return TypedRecord(data) == nil ? pages.gone : pages.expired
-        case .running?: return pages.running
+        case .running?: return request.method == .POST ? visit.redirect(pages.path(of: id)) : pages.running
         case .done(let result)?:
             if address.isPage("rejects.xlsx") { return try RejectList(pages, result.outcome).workbook() }
             return request.method == .POST ? visit.redirect(pages.path(of: id)) : ResultPage(pages, result).response

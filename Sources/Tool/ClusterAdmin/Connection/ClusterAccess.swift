@@ -45,7 +45,7 @@ package struct ClusterAccess: Sendable {
         while true {
             var found: (client: KhoClient, survey: Survey)
             do throws(KhoError) { found = try await Self.connect(watch, nodes) } catch {
-                guard waitsForLeader, error.isRefusedByANode, ContinuousClock.now < end else {
+                guard waitsForLeader, error.isRefusedByANode, !error.awaitsUpgrade, ContinuousClock.now < end else {
                     throw CommandError(error, connectingTo: endpoints.value)
                 }
                 try? await Task.sleep(for: .milliseconds(100))
