@@ -125,6 +125,7 @@ final class ReplicaCluster {
     var longDigestRows = Int.max
     var repairMilliseconds: UInt64 = 100
     var isArchived = false
+    var tickMilliseconds = 10
     var lowDiskBytes = 0, keptDiskBytes = 0
     var checkpointBytes: Int?
     var snapshotBytesPerSecond = 64 << 20
@@ -167,6 +168,7 @@ final class ReplicaCluster {
         // A second: most tests count on the first leader, which a thread that is kept waiting must not depose.
         options.electionTicks = 100
         options.heartbeatTicks = 3
+        options.tickMilliseconds = tickMilliseconds
         options.checkpointMilliseconds = 200
         options.checkpointBytes = checkpointBytes ?? min(options.checkpointBytes, Fullness.checkpointBytesMax(ofMap: mapBytes))
         options.retainedLogBytes = retainedLogBytes

@@ -23,6 +23,9 @@ final class StrayingMachine: StateMachine {
     /// While it is set, a rewrite's lane stands still at its next check of the disk.
     let holdsRewrite: Atomic<Bool> = .init(false)
 
+    /// Unless it is set, the node does no work on declared indexes.
+    let buildsIndexes: Atomic<Bool> = .init(false)
+
     /// The most commands that came together so far.
     var commandsMax: Int { most.load(ordering: .relaxed) }
 
@@ -84,6 +87,9 @@ final class StrayingMachine: StateMachine {
         space.fileBytes = space.limitBytes - space.reserveBytes * (said == .full ? 3 : 7) / 8
         return space
     }
+    var hasIndexWork: Bool { buildsIndexes.load(ordering: .relaxed) && store.hasIndexWork }
+    var preparedIndex: UInt32? { store.preparedIndex }
+    func workOnIndexes(mayGrow: Bool) throws(StoreError) { try store.workOnIndexes(mayGrow: mayGrow) }
     var costs: CostModel? { store.costs }
     var writtenBytes: Int { store.writtenBytes + inflated.load(ordering: .relaxed) }
     var damage: String? { store.damage }

@@ -113,6 +113,19 @@ import Testing
         #expect(try work(world) == 1 && world.store.preparedIndex == nil)
     }
 
+    @Test func steadyWritesDoNotOutrunABuild() throws {
+        var (world, model) = try world(6_000)
+        try world.declare([Fixture.index("name", unique: 1)])
+        for turn in 0..<40 where world.store.preparedIndex == nil {
+            let keys = (0..<400).map { "k\($0)" }
+            for key in keys { model[key] = "\(turn) \(key)" }
+            _ = try world.write(keys.map { try world.firm($0, model[$0] ?? "") })
+            try work(world, portionsMax: 1)
+        }
+        try world.apply(.indexReady(try #require(world.store.preparedIndex)))
+        try expectExact(world, model)
+    }
+
     @Test func anIndexBeforeAnotherFillsItsPagesToo() throws {
         let (world, model) = try world(20_000)
         try world.declare([Fixture.index("name", unique: 1), Fixture.index("owner")])

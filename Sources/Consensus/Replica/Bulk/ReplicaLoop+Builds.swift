@@ -8,11 +8,12 @@ struct BuildPoll {
     var index: UInt32?
     /// Until when each member's answer counts, since a restart or a rewrite discards a build. Only looked up.
     var prepared: [NodeID: MonotonicTime] = [:]
-    var next: MonotonicTime = MonotonicTime(nanoseconds: 0)
+    var nextQuestion: MonotonicTime = MonotonicTime(nanoseconds: 0)
+    var nextProposal: MonotonicTime = MonotonicTime(nanoseconds: 0)
 }
 
-/// The leader proposes that an index is ready when it, a majority of the voters and the healthy query nodes have
-/// prepared it. That only saves them from waiting: any member can apply the entry, by finishing its build first.
+/// The leader proposes that an index is ready when every member that answers has prepared it. Any member can apply the
+/// entry, by finishing its build first. But it does so in one transaction, which cannot wait for space.
 extension ReplicaLoop {
     private static let askMilliseconds: UInt64 = 50, answerMilliseconds: UInt64 = 500
     private static let proposeAgainMilliseconds: UInt64 = 1_000
@@ -23,20 +24,16 @@ extension ReplicaLoop {
     }
 
     func tendBuild(_ now: MonotonicTime) {
-        guard let index = builds.index, core.status.role == .leader, now >= builds.next else { return }
-        let membership = core.membership
+        guard let index = builds.index, core.status.role == .leader, now >= builds.nextProposal else { return }
         func isPrepared(_ node: NodeID) -> Bool { node == options.node || builds.prepared[node] ?? now > now }
-        let active = core.followers.filter(\.isActive).map(\.id)
-        let awaitsQueryNode = active.contains {
-            membership.member($0)?.clientAddress.isEmpty == false && !vitals.isImpaired($0) && !isPrepared($0)
-        }
-        guard !awaitsQueryNode, 2 * membership.voters.count(where: isPrepared) > membership.voters.count else {
-            builds.next = now.adding(milliseconds: Self.askMilliseconds)
+        let (active, voters) = (core.followers.filter(\.isActive).map(\.id), core.membership.voters)
+        if active.allSatisfy(isPrepared), 2 * voters.count(where: isPrepared) > voters.count {
+            builds.nextProposal = now.adding(milliseconds: Self.proposeAgainMilliseconds)
+            propose([Command.indexReady(index).encoded()]) { _ in }
+        } else if now >= builds.nextQuestion {
+            builds.nextQuestion = now.adding(milliseconds: Self.askMilliseconds)
             for node in active { context.send(.buildQuestion(index: index), to: node) }
-            return
         }
-        builds.next = now.adding(milliseconds: Self.proposeAgainMilliseconds)
-        propose([Command.indexReady(index).encoded()]) { _ in }
     }
 
     /// A damaged state builds nothing, and gets the index with another node's state.
@@ -45,6 +42,9 @@ extension ReplicaLoop {
     }
 
     func hear(preparedIndex index: UInt32, from node: NodeID) {
-        if builds.index == index { builds.prepared[node] = host.now().adding(milliseconds: Self.answerMilliseconds) }
+        guard builds.index == index else { return }
+        builds.prepared[node] = host.now().adding(milliseconds: Self.answerMilliseconds)
+        // The answer may have expired by the next tick.
+        tendBuild(host.now())
     }
 }

@@ -210,6 +210,10 @@ package enum Command: Equatable, Sendable {
     package static func operations(_ bytes: [UInt8]) -> Int {
         let count = try? bytes.reading { reader throws(DecodingError) -> Int in
             let kind = try readHead(&reader).kind
+            if kind == .indexStep, case .indexStep(_, 0?) = try Command(decoding: bytes) {
+                // It may take a whole build, so it counts as much as any entry can.
+                return Limits.batchOperations
+            }
             guard kind == .write else { return kind == .indexStep || kind == .indexHint ? Limits.indexStepRecords : 1 }
             _ = try WriteHeader(from: &reader)
             return Int(try reader.readUInt16())

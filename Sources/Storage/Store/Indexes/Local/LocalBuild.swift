@@ -40,6 +40,8 @@ struct LocalBuild {
     private var repeating: SortFile.Rows = SortFile.Rows()
     private var noted: ArraySlice<SortFile.Block> = []
     private var noting: SortFile.Rows = SortFile.Rows()
+    /// The most notes that were taken since the last portion. The next repeats so many more, so writes cannot outrun it.
+    private var newNotes: Int = 0
 
     init(_ index: IndexDefinition, of dataset: Dataset, file: SortFile) {
         layout = IndexKey(index, dataset.schema)
@@ -61,11 +63,13 @@ struct LocalBuild {
         }
         if let old = move.old { noting.append(bytes.extracting(old.key), isRemoval: true) }
         if let new = move.new { noting.append(bytes.extracting(new.key)) }
+        newNotes += 2
         if noting.isFull { noted.append(try file.write(&noting)) }
     }
 
     /// Does one portion, of a few milliseconds. Returns false once the tree has exactly the entries of all records.
     mutating func advance(_ transaction: inout WriteTransaction, _ databases: Databases) throws(StoreError) -> Bool {
+        defer { newNotes = 0 }
         switch phase {
         case .clearing: if try LocalEntries.clear(layout.index.id, &transaction, databases) { phase = .scanning }
         case .scanning: try scan(transaction, databases)
@@ -125,7 +129,7 @@ struct LocalBuild {
     private mutating func correct(_ transaction: inout WriteTransaction, _ databases: Databases) throws(StoreError)
         -> Bool
     {
-        for _ in 0..<Self.portionCorrections {
+        for _ in 0..<Self.portionCorrections + newNotes {
             guard let note = try nextNote() else {
                 isPrepared = true
                 return false
