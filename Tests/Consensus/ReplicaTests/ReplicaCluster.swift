@@ -166,8 +166,8 @@ final class ReplicaCluster {
             options: logOptions)
         var options = ReplicaOptions(node: node)
         // A second: most tests count on the first leader, which a thread that is kept waiting must not depose.
-        options.electionTicks = 100
-        options.heartbeatTicks = 3
+        options.electionTicks = max(4, 1_000 / tickMilliseconds)
+        options.heartbeatTicks = min(3, options.electionTicks / 4)
         options.tickMilliseconds = tickMilliseconds
         options.checkpointMilliseconds = 200
         options.checkpointBytes = checkpointBytes ?? min(options.checkpointBytes, Fullness.checkpointBytesMax(ofMap: mapBytes))
