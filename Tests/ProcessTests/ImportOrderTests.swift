@@ -52,30 +52,22 @@ extension ProcessTests {
             ? []
             : try Files.text(rejects).split(separator: "\r\n").dropFirst().compactMap { Int($0.prefix { $0 != "," }) }
         #expect(named == refused)
-        #expect(!Files.exists(file + ".kho-import"))
     }
 
-    /// What is held back when an import is killed is not taken for done.
-    @Test func aKilledImportOfAListIsResumed() async throws {
+    /// More rows than wait for a last try.
+    @Test func aLongListOfItsOwnCodesIsTakenAgainstItsOrder() async throws {
         let world = try await World.ready()
         let code = try await units(world)
         let file = "\(world.folder)/\(code).csv"
-        let lines = (2...4_000).reversed().map { "\($0),Xã,\($0 / 20 + 1)\n" }
+        let lines = (2...6_000).reversed().map { "\($0),Xã,\($0 / 20 + 1)\n" }
         try Files.write("code,name,parent\n" + lines.joined() + "1,Tỉnh,\n", to: file)
-        let arguments = ["import", code, "-f", file, "--batch", "10", "--concurrency", "1", "-o", "json"]
-        let first = try world.begin(arguments, as: DemoCatalogue.home.identity, name: "killed-list")
-        try await wait(for: "the state of the import", seconds: 20) {
-            Files.exists(file + ".kho-import") || !first.isRunning
-        }
-        first.process.destroy()
-        try #require(Files.exists(file + ".kho-import"), "the import was over before it was killed")
-        let resumed = try await world.run(arguments + ["--resume"], as: DemoCatalogue.home.identity, seconds: 60)
-        #expect(resumed.status == 0 && resumed.output.contains("\"written\": 4000,"), "\(resumed.errors)")
+        let result = try await world.run(
+            ["import", code, "-f", file, "-o", "json"], as: DemoCatalogue.home.identity, seconds: 60)
+        #expect(result.status == 0 && result.output.contains("\"written\": 6000,"), "\(result.errors)")
         let client = try world.client(DemoCatalogue.home.identity)
-        #expect(try await client.count(try await client.dataset(named: code).id).value == 4_000)
+        #expect(try await client.count(try await client.dataset(named: code).id).value == 6_000)
     }
 
-    /// Nothing of the import hangs on keeping how far it has come.
     @Test(.enabled(if: Mounting.isPossible, "no right to mount, so there is no file system that cannot be written"))
     func aFileOnAReadOnlyDiskIsImported() async throws {
         let world = try await World.ready()
@@ -88,7 +80,5 @@ extension ProcessTests {
         try #require(mount("tmpfs", share, "tmpfs", UInt(MS_REMOUNT | MS_RDONLY), "size=1m") == 0, "errno \(errno)")
         let result = try await world.run(["import", code, "-f", share + "/units.csv"], as: DemoCatalogue.home.identity)
         #expect(result.status == 0, "\(result.errors)")
-        // The state stands in the user's own folder.
-        #expect(!result.errors.contains("cannot be resumed"), "\(result.errors)")
     }
 }

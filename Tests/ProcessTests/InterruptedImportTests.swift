@@ -1,103 +1,143 @@
 import Core
+import Glibc
 import Harness
+import JSON
 import TestSupport
 import Testing
 
-/// An interrupted import whose first part is undone, deleted or lost before it goes on.
-extension ProcessTests {
-    /// A started repository with a backup of its empty dataset `d`, and then a killed import into it.
-    private struct HalfImported {
-        static let records: Int = 2_000
-        let user: StartedFolder
-        var file: String { user.home.path + "/d.csv" }
-        var schema: String { user.home.path + "/d.yaml" }
-        var backup: String { user.home.path + "/empty.kho" }
+/// A started repository with the dataset `d`, each of whose files gives all records one name.
+@Processes private struct Register {
+    /// More than the entry of a commit applies.
+    static let records: Int = 20_000
+    let user: StartedFolder
+    private var log: String { user.home.path + "/import.log" }
+    var said: String { (try? Files.text(log)) ?? "" }
 
-        init() async throws {
-            user = try StartedFolder()
-            try user.expect(user.start())
-            try Files.write("key,name\n" + (1...Self.records).map { "k\($0),An\n" }.joined(), to: file)
-            try Files.write(user.expect(user.run("dataset", "infer", file)).output, to: schema)
-            try user.expect(user.run("apply", "-f", schema))
-            try user.expect(user.run("node", "backup", "n1", backup))
-            let words: [String] = [
-                "import", "d", "-f", file, "--context", "owner", "--batch", "1", "--concurrency", "1",
-            ]
-            let log: String = user.home.path + "/import.log", state: String = file + ".kho-import"
-            let first: ChildProcess = try ChildProcess(
-                BuiltPrograms.folder + "/kho", words, environment: user.environment, output: log, errors: log)
-            defer { first.destroy() }
-            try await until("the import has saved its progress") { Files.exists(state) }
-        }
-
-        func resume() throws -> CommandResult {
-            try user.run("import", "d", "-f", file, "--context", "owner", "--resume")
-        }
-
-        /// Follows the advice of a resumption, and expects every record.
-        func repeatWithoutResuming(after resumed: CommandResult) throws {
-            #expect(resumed.errors.contains("without --resume"))
-            try user.expect(user.run("import", "d", "-f", file, "--context", "owner"))
-            let count: CommandResult = try user.expect(user.run("count", "d", "--context", "owner"))
-            #expect(count.output.filter(\.isNumber) == String(Self.records))
-        }
-    }
-
-    @Test func anImportIsNotResumedInARestoredCluster() async throws {
-        let half: HalfImported = try await HalfImported(), user: StartedFolder = half.user
-        try user.expect(user.run("stop", user.path))
-        for node in ["n1", "q1"] { FileAccess.removeTree("\(user.path)/\(node)/data") }
-        let dry: CommandResult = try user.expect(
-            user.runInside(
-                "node", "restore", half.backup, "--backup-key", "backup.key", "--config", "n1.toml", "--dry-run"))
-        #expect(dry.errors.contains("repeat any erasure or revocation"))
-        #expect(dry.errors.contains("has an archive of this cluster"))
-        try user.expect(
-            user.runInside("node", "restore", half.backup, "--backup-key", "backup.key", "--config", "n1.toml"))
+    init() throws {
+        user = try StartedFolder()
         try user.expect(user.start())
-        let resumed: CommandResult = try half.resume()
-        #expect(resumed.status == 65)
-        #expect(resumed.errors.contains("another cluster"))
-        try half.repeatWithoutResuming(after: resumed)
+        let schema: String = user.home.path + "/d.yaml"
+        try Files.write(user.expect(user.run("dataset", "infer", file("An"))).output, to: schema)
+        try user.expect(user.run("apply", "-f", schema))
     }
 
-    @Test func anImportIsNotResumedInANewDatasetOfTheSameCode() async throws {
-        let half: HalfImported = try await HalfImported(), user: StartedFolder = half.user
-        try user.expect(user.run("delete", "d", "--all", "--yes", "--context", "owner"))
-        try user.expect(user.run("dataset", "delete", "d", "--yes"))
-        try user.expect(user.run("apply", "-f", half.schema))
-        let resumed: CommandResult = try half.resume()
-        #expect(resumed.status == 65)
-        #expect(resumed.errors.contains("was deleted"))
-        try half.repeatWithoutResuming(after: resumed)
+    func file(_ name: String) throws -> String {
+        let path: String = user.home.path + "/d.csv"
+        try Files.write("key,name\n" + (1...Self.records).map { "k\($0),\(name)\n" }.joined(), to: path)
+        return path
     }
 
-    @Test func anImportIsNotResumedAfterItsRecordsWereDeleted() async throws {
-        let half: HalfImported = try await HalfImported(), user: StartedFolder = half.user
-        try user.expect(user.run("delete", "d", "--all", "--yes", "--context", "owner"))
-        let resumed: CommandResult = try half.resume()
-        #expect(resumed.status == 65)
-        try user.expect(user.run("import", "d", "-f", half.file, "--context", "owner", "--resume", "--keep-changes"))
-        #expect(try user.run("get", "d", "k1", "--context", "owner").status != 0)
-        try user.expect(user.run("get", "d", "k\(HalfImported.records)", "--context", "owner"))
-        try half.repeatWithoutResuming(after: resumed)
+    func run(_ words: String...) throws -> CommandResult { try user.run(words + ["--context", "owner"]) }
+
+    func load(_ name: String, _ options: String...) throws -> (status: Int, summary: Document, errors: String) {
+        let result = try user.run(["import", "d", "-f", file(name), "--context", "owner", "-o", "json"] + options)
+        return (
+            Int(result.status), try JSONReader.document(Array(result.output.utf8), file: result.errors), result.errors
+        )
     }
 
-    @Test func aResumedImportCountsACorrectionAndKeepsIt() async throws {
-        let half: HalfImported = try await HalfImported(), user: StartedFolder = half.user
-        try user.expect(user.run("update", "d", "k1", "name=Corrected", "--context", "owner"))
-        let resumed: CommandResult = try half.resume()
-        #expect(resumed.status == 2 && resumed.errors.contains("deleted since: 1\n"))
-        #expect(try user.expect(user.run("get", "d", "k1", "--context", "owner")).output.contains("Corrected"))
+    func begin(_ name: String, _ options: String...) throws -> ChildProcess {
+        try ChildProcess(
+            BuiltPrograms.folder + "/kho", ["import", "d", "-f", file(name), "--context", "owner"] + options,
+            environment: user.environment, output: log, errors: log)
     }
 
-    @Test func theUndoOfARepeatedImportPointsToItsFirstRun() async throws {
-        let half: HalfImported = try await HalfImported(), user: StartedFolder = half.user
-        let again: CommandResult = try user.expect(
-            user.run("import", "d", "-f", half.file, "--context", "owner", "-o", "json"))
-        let first: Substring = try #require(again.output.firstMatch(of: /"first_index": (\d+)/)).1
-        let undo: CommandResult = try user.expect(
-            user.run("dataset", "undo", "d", "--since", String(first), "--dry-run", "--context", "owner"))
-        #expect(undo.errors.contains("both runs"))
+    /// Begins an import of single rows, and returns when some of them are staged.
+    func stage(_ name: String) async throws -> ChildProcess {
+        let start: Int64 = try appliedIndex()
+        let process: ChildProcess = try begin(name, "--batch", "1", "--concurrency", "1")
+        try await wait(for: "staged rows", seconds: 30) { (try? appliedIndex()) ?? 0 > start + 20 }
+        return process
+    }
+
+    private func appliedIndex() throws -> Int64 {
+        let output: String = try user.expect(user.run("node", "status", "n1", "-o", "json")).output
+        return try #require(output.firstMatch(of: /"appliedIndex": (\d+)/).flatMap { Int64($0.1) })
+    }
+
+    /// The number of exported records with each name.
+    func names() throws -> [String: Int] {
+        let rows: [Substring] = try user.expect(run("export", "d", "--format", "csv")).output.split(
+            whereSeparator: \.isNewline)
+        return rows.dropFirst().reduce(into: [:]) { $0[String($1.split(separator: ",")[1]), default: 0] += 1 }
+    }
+}
+
+/// An import takes effect wholly or not at all.
+extension ProcessTests {
+    @Test func anImportThatEndsBeforeItsCommitHasWrittenNothing() async throws {
+        let register = try Register()
+        try await register.stage("An").destroy()
+        #expect(try register.names().isEmpty)
+        #expect(try register.load("An", "--resume").summary["written"]?.int == Int64(Register.records))
+
+        let interrupted: ChildProcess = try await register.stage("Binh")
+        kill(interrupted.pid, SIGINT)
+        try await wait(for: "the end of the import", seconds: 30) { !interrupted.isRunning }
+        #expect(register.said.contains("nothing was written"))
+        #expect(try register.names() == ["An": Register.records])
+    }
+
+    @Test func killedImportsAndNodesLeaveOneFileOrTheOther() async throws {
+        let register = try Register()
+        try #require(try register.load("v0").status == 0)
+        for round in 1...8 {
+            let process: ChildProcess = try register.begin("v\(round)")
+            try await Task.sleep(for: .milliseconds(45 * round))
+            #expect(try Array(register.names().values) == [Register.records], "beside import \(round)")
+            process.destroy()
+            if round % 4 == 0 {
+                try register.user.expect(register.user.run("stop", register.user.path))
+                try register.user.expect(register.user.start())
+            }
+            #expect(try Array(register.names().values) == [Register.records], "after import \(round)")
+        }
+    }
+
+    @Test func aLoadIsAskedForAndUndoneByItsNumber() async throws {
+        let register = try Register()
+        let loads: [String] = try ["An", "Binh"].map { "\(try #require(try register.load($0).summary["load"]?.int))" }
+        let outcome: String = try register.user.expect(register.run("dataset", "outcome", "d", loads[1], "-o", "json"))
+            .output
+        #expect(
+            outcome.contains(#""state": "done""#) && outcome.contains(#""applied": \#(Register.records)"#), "\(outcome)"
+        )
+        try register.user.expect(register.run("dataset", "undo", "d", "--load", loads[1], "--change-at-most", "20000"))
+        #expect(try register.names() == ["An": Register.records])
+    }
+
+    @Test func aMirrorMakesRecordsEqualToRowsOfJSONAndDeletesBesideARejectedRow() async throws {
+        let register = try Register()
+        let file: String = register.user.home.path + "/d.jsonl"
+        for options in [["--exact"], []] {
+            try Files.write((1...4).map { #"{"key":"k\#($0)","name":"An"}"# + "\n" }.joined(), to: file)
+            try register.user.expect(register.run("import", "d", "-f", file))
+            let rows: [String] = [#"{"key":"k1"}"#, #"{"key":"k2","name":"Binh"}"#, #"{"key":"k3","name":{"a":1}}"#]
+            try Files.write(rows.joined(separator: "\n") + "\n", to: file)
+            let words: [String] = ["import", "d", "-f", file, "--mirror", "--context", "owner", "-o", "json"] + options
+            #expect(try register.user.run(words + ["--diff"]).output.contains(#""removed": 1"#))
+            #expect(try register.user.run(words + ["--remove-at-most", "1"]).status == 65)
+            let lines = try register.run("export", "d", "--format", "csv").output.split(whereSeparator: \.isNewline)
+            #expect(lines.dropFirst() == ["k1,", "k2,Binh", "k3,An"])
+        }
+    }
+
+    @Test func aFirstLoadIsUndone() async throws {
+        let register = try Register()
+        let load: Int64 = try #require(try register.load("An").summary["load"]?.int)
+        try register.user.expect(register.run("dataset", "undo", "d", "--load", "\(load)", "--change-at-most", "20000"))
+        #expect(try register.names().isEmpty)
+    }
+
+    @Test func anErasedRecordReturnsOnlyIfItIsReadmitted() async throws {
+        let register = try Register()
+        try #require(try register.load("An").status == 0)
+        let answer: CommandResult = try register.run("delete", "d", "k7", "--erase", "--case", "c", "--yes")
+        #expect(answer.output.contains("keyed digest"), "\(answer.output)\(answer.errors)")
+        let night = try register.load("Binh")
+        #expect(night.status == 65 && night.summary["rejected"]?.int == 1 && night.errors.contains("--readmit"))
+        #expect(try register.names() == ["Binh": Register.records - 1])
+        #expect(try register.load("Binh", "--readmit", "k7").status == 0)
+        #expect(try register.names() == ["Binh": Register.records])
     }
 }

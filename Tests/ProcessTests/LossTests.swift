@@ -51,12 +51,6 @@ extension ProcessTests {
         #expect(missing.isEmpty, "\(missing.count) of \(keys.count) acknowledged records are lost")
     }
 
-    /// The line behind which nothing of this import is settled, as its state says; 0 before there is one.
-    private func settledLine(_ file: String) -> Int {
-        guard let text = try? Files.text(file + ".kho-import"), let start = text.firstRange(of: "\"line\": ")?.upperBound else { return 0 }
-        return Int(text[start...].prefix { $0.isNumber }) ?? 0
-    }
-
     /// The whole real code list is imported by `kho import`, while the leader is killed every two seconds and started again: each time when more was
     /// acknowledged than at the last time, and sooner where the import is quick.
     @Test func anImportOutlivesItsLeaders() async throws {
@@ -70,17 +64,18 @@ extension ProcessTests {
         let command = try world.begin(
             ["import", code, "-f", file, "--batch", "4", "--concurrency", "1", "--timeout", "120s", "-o", "json"], as: DemoCatalogue.home.identity, name: "import")
         var kills = 0
+        let start = await world.appliedIndex()
         var line = 0
         // Killed no more than so often: a loaded machine takes its time.
         while command.isRunning, kills < 8 {
             let next = MonotonicTime.now().adding(milliseconds: 2_000)
             try await wait(for: "more that is acknowledged", seconds: 60) {
-                let settled = self.settledLine(file)
+                let settled = 4 * (await world.appliedIndex() - start)
                 let isDue = MonotonicTime.now() > next || settled > AdministrativeUnits.count * (kills + 1) / 6
                 return !command.isRunning || (isDue && settled > line)
             }
             guard command.isRunning else { break }
-            line = settledLine(file)
+            line = 4 * (await world.appliedIndex() - start)
             let leader = try await world.leader()
             world.cluster.kill(leader)
             kills += 1
@@ -91,7 +86,6 @@ extension ProcessTests {
         #expect(kills >= 3, "the import was over after \(kills) kills")
         #expect(result.status == 0, "\(result.errors)")
         #expect(result.output.contains("\"written\": \(AdministrativeUnits.count)"), "\(result.output)")
-        #expect(!Files.exists(file + ".kho-import"))
 
         try await world.heal()
         #expect(try await world.equalRecords(of: code) == AdministrativeUnits.count)

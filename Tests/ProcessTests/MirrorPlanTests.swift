@@ -7,6 +7,10 @@ import Testing
 @testable import Demo
 @testable import kho
 
+private final class NoRows: RecordSource {
+    func next() -> (line: Int, outcome: RecordMapping.Outcome)? { nil }
+}
+
 extension ProcessTests {
     /// Between the look and the removal somebody writes one of the records.
     @Test func aMirrorSparesWhatChangedMeanwhile() async throws {
@@ -27,7 +31,8 @@ extension ProcessTests {
         let plan = try await MirrorPlan(of: dataset, keeping: keys, by: client, timeout: .seconds(10))
         #expect(plan.surplus.map(\.key) == [[0x32], [0x33]])
         try await client.put([0x32], in: dataset.id, [])
-        #expect(try await plan.remove(from: dataset, by: client, timeout: .seconds(10)) == 1)
+        let summary = try await Importer(NoRows(), into: dataset, by: client).run(mirror: plan)
+        #expect(summary.removed == 1 && summary.spared.map(\.key) == [[0x32]])
         #expect(try await client.count(dataset.id).value == 2)
     }
 }

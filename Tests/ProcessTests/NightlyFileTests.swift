@@ -64,6 +64,7 @@ extension ProcessTests {
         for night in 0..<4 {
             for (key, name) in (0..<20).map({ _ in change() }) { file[key] = name }
             let victim = night == 1 ? try await world.leader() : night == 2 ? world.cluster.queryNodes[0].name : nil
+            let start = await world.appliedIndex()
             let running = try register.beginImport(file)
             // Each of these may come before or after its row. The next night's file takes it back.
             var others: NightlyRegister.Names = [:]
@@ -72,8 +73,9 @@ extension ProcessTests {
                 try await register.dataset.put(key, "\(name)", district: NightlyRegister.district(name))
                 others[key] = name
                 guard number == 20, let victim else { continue }
-                let progress = "\(world.folder)/\(register.dataset.code).csv.kho-import"
-                try await wait(for: "the first batches", seconds: 30) { Files.exists(progress) || !running.isRunning }
+                try await wait(for: "the first batches", seconds: 30) {
+                    await world.appliedIndex() > start + 24 || !running.isRunning
+                }
                 world.cluster.kill(victim)
                 try await world.heal()
             }

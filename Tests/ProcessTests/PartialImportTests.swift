@@ -147,16 +147,4 @@ extension ProcessTests {
         #expect(result.status == 0 && result.output.contains("\"removed\": 1"), "\(result.output)\(result.errors)")
         #expect(try await keys(code, world) == 2)
     }
-
-    /// It may lead to a file of somebody else's.
-    @Test func aLinkInTheStatesPlaceIsNotFollowed() async throws {
-        let world = try await World.ready()
-        let code = try await places(world)
-        let file = "\(world.folder)/\(code).csv", other = file + ".other"
-        try Files.write("key,name\n1,a\n", to: file)
-        try Files.write("mine", to: other)
-        try #require(symlink(other, file + ".kho-import") == 0)
-        _ = try await world.succeed(["import", code, "-f", file], as: Self.owner)
-        #expect(try Files.text(other) == "mine")
-    }
 }

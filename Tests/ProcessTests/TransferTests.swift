@@ -57,7 +57,6 @@ extension ProcessTests {
         let broken = try await world.run(arguments, as: DemoCatalogue.publisher.identity)
         #expect(broken.status == 65)
         #expect(broken.errors.contains("unclosed.csv:21: ") && broken.errors.contains("try: correct line 21 of \(file), then repeat the command\n"), "\(broken.errors)")
-        #expect(!Files.exists(file + ".kho-import"))
         let client = try world.client(DemoCatalogue.publisher.identity)
         let dataset = try await client.dataset(named: code).id
         #expect(try await client.count(dataset).value == 0)
@@ -65,31 +64,6 @@ extension ProcessTests {
         let mended = try await world.run(arguments, as: DemoCatalogue.publisher.identity)
         #expect(mended.status == 0, "\(mended.errors)")
         #expect(try await client.count(dataset).value == 40)
-    }
-
-    /// An import that is killed goes on behind what was acknowledged; of another file it does not.
-    @Test func aKilledImportIsResumed() async throws {
-        let world = try await World.ready()
-        let code = try await freshHouseholds(world)
-        let file = world.folder + "/households.csv"
-        let count = 4_000
-        try Files.write(BusinessHouseholds(count: count).csv(), to: file)
-        let command = ["import", code, "-f", file, "--concurrency", "2", "-o", "json"]
-        let arguments = command + ["--batch", "20"]
-        // One record a batch, so that the import lasts for seconds after it has saved its state.
-        let first = try world.begin(command + ["--batch", "1"], as: DemoCatalogue.publisher.identity, name: "killed")
-        try await wait(for: "the state of the import", seconds: 20) { Files.exists(file + ".kho-import") || !first.isRunning }
-        first.process.destroy()
-        try #require(Files.exists(file + ".kho-import"), "the import was over before it was killed")
-        let resumed = try await world.run(arguments + ["--resume"], as: DemoCatalogue.publisher.identity, seconds: 60)
-        #expect(resumed.status == 0, "\(resumed.errors)")
-        #expect(resumed.errors.contains("continuing after line"))
-        #expect(resumed.output.contains("\"written\": \(count)"), "\(resumed.output)")
-        #expect(!Files.exists(file + ".kho-import"))
-        let client = try world.client(DemoCatalogue.publisher.identity)
-        #expect(try await client.count(try await client.dataset(named: code).id).value == UInt64(count))
-        // There is nothing to resume any more, and a file that has changed is another one.
-        #expect(try await world.run(arguments + ["--resume"], as: DemoCatalogue.publisher.identity).status == 1)
     }
 
     /// What an export writes is what was imported; withheld is not null, and an import refuses it; an interrupted export goes on.
@@ -115,7 +89,8 @@ extension ProcessTests {
             "bytes":\(kept.utf8.count),"records":200}
             """, to: out + ".kho-export")
         #expect(try await world.run(["export", code, "-f", out, "--resume", "--fields", "name"], as: DemoCatalogue.publisher.identity).status == 65)
-        _ = try await world.succeed(["export", code, "-f", out, "--resume"], as: DemoCatalogue.publisher.identity)
+        let resumed = try await world.run(["export", code, "-f", out, "--resume"], as: DemoCatalogue.publisher.identity)
+        #expect(resumed.status == 2 && resumed.errors.contains("not of one moment"), "\(resumed.errors)")
         #expect(try Files.text(out) == text)
         #expect(!Files.exists(out + ".kho-export"))
 

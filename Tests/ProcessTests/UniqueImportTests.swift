@@ -43,30 +43,6 @@ import Testing
     }
 }
 
-/// Keeps the last line that an import has called done.
-private final class LastLine: ImportJournal {
-    var line = 0
-    var saves: Int = 0
-
-    func write(_ rejects: [Reject]) {}
-    func save(_ progress: ImportProgress, isLast: Bool) { (line, saves) = (progress.line, saves + 1) }
-}
-
-/// Imports a file whose second line needs the third, and loses the cluster after them. Gives the last line done.
-private func interruptedImport(into dataset: DatasetDescription, by client: KhoClient) async throws -> Int {
-    let text = InputFile(Array("key,n\na,2\nb,4\nd,5\n".utf8), name: "numbers")
-    let file = try SurveyedFile(text, names: ColumnNames(schema: dataset.schema, keyName: dataset.keyName))
-    var options = ImportOptions()
-    (options.batchRecords, options.concurrency) = (1, 1)
-    let journal = LastLine()
-    let importer = Importer(try file.records(requiresAll: true), into: dataset, by: client, options, journal: journal) {
-        if $0 == 3 { client.close() }
-    }
-    #expect((try? await importer.run()) == nil)
-    #expect(journal.saves > 1, "the first batch is saved at once")
-    return journal.line
-}
-
 extension ProcessTests {
     @Test func aFieldOfAReplacedUniqueIndexIsNotDeletedBeforeItsSuccessorIsBuilt() async throws {
         let numbered = try await Numbered()
@@ -87,17 +63,10 @@ extension ProcessTests {
         #expect(try await apply("indexes: [{fields: [m]}]").errors.contains("unique (n) ends"))
     }
 
-    @Test func aDuplicateWithoutItsLastTryIsLeftForTheResumedImport() async throws {
+    @Test func aLastTryThatMeetsAChangedDatasetIsNoRefusal() async throws {
         let numbered = try await Numbered()
         let client = try numbered.world.client(DemoCatalogue.home.identity)
         let dataset = try await client.dataset(named: numbered.code)
-        // Not the world's, which other tests use too.
-        let lost = try KhoClient(
-            endpoints: numbered.world.cluster.queryNodes.map(\.clientAddress),
-            tls: numbered.world.tls(DemoCatalogue.home.identity))
-        #expect(try await interruptedImport(into: dataset, by: lost) < 2)
-
-        // Nor is a last try that meets a changed dataset a refusal.
         let field: Document = ["name": "n", "kind": "int64", "sensitivity": "public"]
         let added: Document = ["name": "m", "kind": "int64", "sensitivity": "public"]
         try await numbered.world.apply("dataset", ["code": .string(numbered.code), "fields": [field, added]])
@@ -124,14 +93,24 @@ extension ProcessTests {
         #expect(try await numbered.rows() == "a,3 b,4 c,2 f,9")
     }
 
-    @Test func aMirrorFreesUniqueValuesOnlyIfItRejectsNothing() async throws {
+    @Test(arguments: [
+        // Another reject before the new key, after it, and a real duplicate.
+        ("a,1 c,x d,2", "a,1 c,3 d,2"), ("a,1 d,2 e,x", "a,1 d,2"), ("a,1 d,2 e,1", "a,1 d,2"),
+        // Rows that may be any record's.
+        ("a,1 d,2 ,3", "a,1 b,2 c,3"), ("a,1 d,2 b,2,2", "a,1 b,2 c,3"),
+    ])
+    func onlyARejectWithoutAKeyStopsAMirror(_ rows: String, _ expected: String) async throws {
+        for options in [[], ["--exact"]] {
+            let numbered = try await Numbered()
+            let result = try await numbered.load(rows, ["--mirror", "--remove-at-most", "2"] + options)
+            #expect(result.status == 65, "\(result.errors)")
+            #expect(try await numbered.rows() == expected, "\(options)")
+        }
+    }
+
+    @Test func aMirrorFreesUniqueValues() async throws {
         let numbered = try await Numbered()
         let mirror = ["--mirror", "--remove-at-most", "2"]
-        // Another reject before the new key, after it, and a real duplicate.
-        for rows in ["a,1 e,x d,2", "a,1 d,2 e,x", "a,1 d,2 e,1"] {
-            #expect(try await numbered.load(rows, mirror).status == 65)
-            #expect(try await numbered.rows() == "a,1 b,2 c,3")
-        }
         let result = try await numbered.load("a,1 d,2", mirror)
         #expect(result.status == 0 && result.output.contains("\"removed\": 2"), "\(result.output)\(result.errors)")
         #expect(try await numbered.rows() == "a,1 d,2")

@@ -152,6 +152,9 @@ enum Mounting {
 
     func statuses() async -> [Document] { await ask("node.status").map(\.answer) }
 
+    /// The highest index that a node which answers has applied.
+    func appliedIndex() async -> Int { await statuses().compactMap { $0["appliedIndex"]?.int }.max().map(Int.init) ?? 0 }
+
     func leader() async throws -> String {
         var name: String?
         try await wait(for: "a leader", seconds: 20) {

@@ -27,7 +27,7 @@ import Testing
     private static let releases: [String] = [
         "Base/Core/Cluster/Level.swift", "Protocol/AdminWire/AuditMessages.swift", "Storage/Replay/README.md",
         "Storage/Store/Descent.swift", "Tool/Inquiries/ShownData.swift", "Tool/Recovery/Backups/BackupFolder.swift",
-        "Tool/Transfer/ImportState.swift", "Tool/Transfer/OutputFile.swift", "Tool/kho/Records/Export.swift",
+        "Tool/Transfer/OutputFile.swift", "Tool/kho/Records/Export.swift",
     ]
 
     /// Their `level` is the depth in a tree.

@@ -470,7 +470,7 @@ _BAD_FRAME, _BAD_CHECKSUM, _FRAME_TOO_LARGE, _UNSUPPORTED_VERSION = 1001, 1002, 
 _UNSUPPORTED_FLAG, _UNKNOWN_OPCODE, _OUT_OF_ORDER, _BAD_BODY = 1005, 1006, 1007, 1008
 _UNAUTHENTICATED, _UNKNOWN_HANDLE, _INVALID_TOKEN, _TOO_LARGE, _THROTTLED = 2001, 2002, 3004, 3006, 4001
 _UNSUPPORTED = 1010
-_CATALOGUE_CHANGED, _LOW_SPACE, _SESSION_ENDED, _SEQUENCE_TOO_OLD = 3011, 5006, 6001, 6002
+_CATALOGUE_CHANGED, _LOADING, _LOW_SPACE, _SESSION_ENDED, _SEQUENCE_TOO_OLD = 3011, 4003, 5006, 6001, 6002
 #: They answer the write itself, whichever attempt they come to.
 _FINAL: Final = frozenset((3001, 2004, 3002, 3005, 3010, _CATALOGUE_CHANGED))
 
@@ -2955,7 +2955,7 @@ class Caller:
                     cluster.leave(connection, "the client's certificate was revoked")
                     return True
                 error.args = (error.args[0] + cluster.fault,)
-        is_of_node = error._retry == _LATER and error.number not in (_THROTTLED, _LOW_SPACE)
+        is_of_node = error._retry == _LATER and error.number not in (_THROTTLED, _LOADING, _LOW_SPACE)
         if error._retry == _ELSEWHERE or is_of_node and cluster.choice.may_leave(connection.address, connection.opened):
             cluster.leave(connection, f"the node answered KHO-{error.number}")
         return error._retry != _NEVER

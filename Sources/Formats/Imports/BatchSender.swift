@@ -15,6 +15,8 @@ struct ImportBatch: Sendable {
     var rejects: [Reject] = []
     /// About as many bytes as the records take in a frame.
     var bytes = 0
+    /// See `ImportMark.order`.
+    var order: UInt32 = 0
 }
 
 /// What became of a batch.
@@ -39,6 +41,8 @@ struct BatchOutcome: Sendable {
     var index = LogIndex(0)
     /// Of the first write.
     var firstIndex: LogIndex?
+    /// The sum of the indexes of all writes, and whether a node has left out a row. See `LoadVerb.Commit`.
+    var indexSum: UInt64 = 0, wasFiltered: Bool = false
     /// The batch is not settled.
     var failure: KhoError?
 
@@ -56,16 +60,16 @@ struct BatchOutcome: Sendable {
         failure = failure ?? other.failure
     }
 
-    /// Takes the rows that were written in part out of `written`, and says so in their rejects. Returns their number.
-    mutating func separatePartlyWritten() -> Int {
-        guard !splitLines.isEmpty else { return 0 }
+    /// Takes the rows that were written in part out of `written`, and says so in their rejects. Returns their lines.
+    mutating func separatePartlyWritten() -> Set<Int> {
+        guard !splitLines.isEmpty else { return [] }
         let lines = splitLines.subtracting(rejects.filter { $0.rule != .conflict }.map(\.line))
         for index in rejects.indices where lines.contains(rejects[index].line) {
             rejects[index].message = "the value was changed after the download: only the row's other edits are written"
         }
         written -= lines.count
         splitLines = []
-        return lines.count
+        return lines
     }
 }
 
@@ -76,8 +80,12 @@ struct BatchSender: Sendable {
     let timeout: Duration
     /// Whether nodes are asked to leave unchanged records out.
     var skipsUnchanged: Bool = false
+    /// Has the load in which the rows are staged, if there is one. Nil for writes that are no import.
+    var mark: ImportMark?
+    let target: ImportTarget
     private let options: ImportOptions
-    private let target: ImportTarget
+    /// Whether a field's codes are the dataset's own keys.
+    private let namesItself: Bool
     private let comparison: BatchComparison
     /// Whether an export may show the writer what it must not write, so that such rows are compared first.
     let readsMoreThanItWrites: Bool
@@ -87,21 +95,12 @@ struct BatchSender: Sendable {
         timeout = options.timeout
         self.options = options
         target = ImportTarget(dataset)
+        namesItself = dataset.schema.fields.contains { $0.codeList == dataset.id }
         comparison = BatchComparison(
             rules: RecordComparison(dataset, versions, options),
             codes: CodeTableReader(client: client, dataset: dataset, options),
             reader: RecordOperations(client: client, dataset: dataset, options), isPlan: options.isPlan)
         readsMoreThanItWrites = dataset.importTerms?.readsMore == true && options.plannedWrite == nil
-    }
-
-    /// Whether the caller is a system of the dataset's owner. Nodes skip nothing for others, who would only be refused
-    /// twice, and charged twice for a duplicate.
-    func isOwner(of dataset: DatasetDescription) async -> Bool {
-        guard dataset.summary?.figures != nil, let principal = try? await client.identity().principal else {
-            return false
-        }
-        let agency = principal.utf8.split(separator: UInt8(ascii: "/")).dropFirst().first
-        return agency?.elementsEqual(dataset.owner.utf8) == true
     }
 
     /// A batch takes effect as a whole or not at all. Where a node refuses one of its records, the rest is sent without it, in halves as long as
@@ -118,6 +117,11 @@ struct BatchSender: Sendable {
             || rest.first?.planned == nil
                 && (isPlanned || readsMoreThanItWrites && rest.contains(where: comparison.rules.isNeeded))
         var mayHaveNames = options.takesNames
+        func replaceNames() async {
+            mayHaveNames = false
+            let codes = await comparison.codes.table()
+            for index in rest.indices { rest[index].values = codes.withCodes(rest[index].values) }
+        }
         while !rest.isEmpty {
             if exchange(&mustCompare, with: false) {
                 do throws(KhoError) { rest = try await comparison.writes(among: Array(rest), &outcome)[...] } catch {
@@ -126,21 +130,24 @@ struct BatchSender: Sendable {
                 }
                 continue
             }
+            // A load checks such codes only when it is too late to send the row again.
+            if mayHaveNames, namesItself, mark?.isStaged == true { await replaceNames() }
             let part = rest.prefix(size)
             var additions: Set<[UInt8]> = []
             do throws(KhoError) {
-                let reply = try await acknowledged(part, &additions)
+                let reply = try await acknowledged(part, order: batch.order, &additions)
                 outcome.index = max(outcome.index, reply.index)
                 outcome.firstIndex = outcome.firstIndex ?? reply.index
+                outcome.indexSum &+= reply.index.rawValue
+                outcome.wasFiltered = outcome.wasFiltered || reply.unchanged > 0
                 outcome.unchanged += reply.unchanged
                 outcome.written += part.count
                 rest = rest.dropFirst(part.count)
                 size = min(batch.records.count, size * 2)
             } catch {
                 let refusal: WireError? = if case .node(let refusal) = error { refusal } else { nil }
-                if refusal?.rule == .notInCodeList, exchange(&mayHaveNames, with: false) {
-                    let codes = await comparison.codes.table()
-                    for index in rest.indices { rest[index].values = codes.withCodes(rest[index].values) }
+                if refusal?.rule == .notInCodeList, mayHaveNames {
+                    await replaceNames()
                     continue
                 }
                 guard
@@ -180,6 +187,7 @@ struct BatchSender: Sendable {
                 records[...])
             var writing = WriteOptions(context: options.context, deadline: options.timeout)
             writing.describedAt = described.describedAt
+            writing.mark = mark
             return try await client.batch(removals + writes, writing).value
         } catch {
             switch error {
@@ -193,7 +201,7 @@ struct BatchSender: Sendable {
     ///
     /// - Parameter additions: the keys that were to be added, if nobody else has them.
     private func acknowledged(
-        _ records: ArraySlice<MappedRecord>, _ additions: inout Set<[UInt8]>
+        _ records: ArraySlice<MappedRecord>, order: UInt32, _ additions: inout Set<[UInt8]>
     ) async throws(KhoError) -> (index: LogIndex, unchanged: Int) {
         let attempts = client.writeAttempts(timeout)
         var races = 0
@@ -205,7 +213,13 @@ struct BatchSender: Sendable {
             let operations = try await RecordOperations(client: client, dataset: described, options).operations(records)
             var writing = WriteOptions(context: options.context, deadline: options.timeout)
             writing.describedAt = described.describedAt
-            writing.omitsRows = options.omitsRows && records.first?.planned != nil
+            writing.mark = mark
+            if mark?.isStaged == true {
+                writing.mark?.order = order
+                writing.mark?.lines = records.map { UInt32(clamping: $0.line) }
+            } else {
+                writing.omitsRows = options.omitsRows && records.first?.planned != nil
+            }
             // A planned write keeps its condition, so a conflict rejects it.
             if !isPlanned { additions = Set(operations.filter { $0.condition == .absent }.map(\.key)) }
             do throws(KhoError) {
@@ -217,14 +231,14 @@ struct BatchSender: Sendable {
                     continue
                 }
                 // Somebody was faster, and has added or deleted one of them.
-                if case let .node(refusal) = error, !isPlanned, races < Self.racesMax, !attempts.isOver,
+                if case let .node(refusal) = error, !isPlanned, !error.isNode(.loadOutdated), races < Self.racesMax, !attempts.isOver,
                     refusal.code == .conflict && !additions.isEmpty || refusal.code == .notFound
                 {
                     races += 1
                     continue
                 }
                 // Only the refusal of a whole batch names its record.
-                if case .node = error, error.retry == .never, skips, records.count > 1 {
+                if case .node(let refusal) = error, refusal.operation == nil, error.retry == .never, skips, records.count > 1 {
                     skips = false
                     continue
                 }
@@ -247,7 +261,7 @@ struct BatchSender: Sendable {
         _ part: ArraySlice<MappedRecord>, _ error: KhoError, _ additions: Set<[UInt8]>, in target: ImportTarget,
         isPlanned: Bool = false
     ) -> (place: Int?, Reject)? {
-        guard let first = part.first, !error.isCatalogueChanged else { return nil }
+        guard let first = part.first, !error.isCatalogueChanged, !error.isNode(.loadOutdated) else { return nil }
         func one(_ place: Int, _ column: String?, _ rule: Reject.Rule, _ message: String) -> (Int?, Reject) {
             (place, Reject(line: part[part.startIndex + place].line, column: column, rule: rule, message: message))
         }
@@ -259,11 +273,9 @@ struct BatchSender: Sendable {
                 return (nil, Reject(line: first.line, rule: .refused, message: ""))
             }
             let column = error.field.flatMap { target.name(of: $0) }
-            if let rule = error.rule { return one(place, column, .schema(rule), rule.text) }
-            if !error.detail.isEmpty { return one(place, column, .refused, error.detail) }
-            return one(place, column, .refused, "KHO-\(error.number): \(error.english)")
+            return (place, Reject(line: part[part.startIndex + place].line, column: column, refusal: error))
         // A plan cannot know the conditions of the writer's agreements.
-        case .node(let denial) where error.isDenial && isPlanned:
+        case .node(let denial) where error.isDenial && isPlanned && first.line < MirrorPlan.firstLine:
             guard let place = denial.operation, place < part.count else { return nil }
             let message = denial.detail.isEmpty ? "your rights do not cover this change of this record" : denial.detail
             return one(place, nil, .refused, message)

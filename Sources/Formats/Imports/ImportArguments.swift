@@ -1,3 +1,4 @@
+import Core
 import Inference
 import Tabular
 
@@ -11,6 +12,8 @@ package struct ImportArguments: Equatable, Sendable {
     package private(set) var isWhole = false
     /// `ImportOptions.overwrites`; it also passes `OpenedFile.requireCurrent`.
     package private(set) var overwrites: Bool = false
+    /// `ImportOptions.readmitted`.
+    package private(set) var readmitted: [[UInt8]] = []
     private var given: Set<String> = []
     private var keyTexts: [String] = []
 
@@ -23,10 +26,10 @@ package struct ImportArguments: Equatable, Sendable {
 
     package static let names = [
         "dry-run", "whole", "encoding", "decimal", "dates", "columns", "ignore", "key-from", "sheet", "header",
-        "separator", "lists", "digits", "zone", "null", "format", "exact", "normalise", "overwrite",
+        "separator", "lists", "digits", "zone", "null", "format", "exact", "normalise", "overwrite", "readmit",
     ]
     /// The options that may be repeated, for several columns or words.
-    private static let repeatable = ["decimal", "dates", "ignore", "key-from", "lists", "digits", "null"]
+    private static let repeatable = ["decimal", "dates", "ignore", "key-from", "lists", "digits", "null", "readmit"]
     private static let signs: [String: UInt8] = [
         ",": UInt8(ascii: ","), ";": UInt8(ascii: ";"), "|": UInt8(ascii: "|"), "tab": 9, "\t": 9, "\\t": 9,
         "comma": UInt8(ascii: ","), "semicolon": UInt8(ascii: ";"), "bar": UInt8(ascii: "|"),
@@ -44,6 +47,11 @@ package struct ImportArguments: Equatable, Sendable {
         case "dry-run": isDryRun = try option.truth()
         case "whole": isWhole = try option.truth()
         case "overwrite": overwrites = try option.truth()
+        case "readmit":
+            readmitted.append(KeyText.typed(text))
+            guard readmitted.count <= Limits.readmittedKeys, text.utf8.count <= Limits.recordKeyBytes else {
+                throw option.fault("takes at most \(Limits.readmittedKeys) keys of \(Limits.recordKeyBytes) bytes")
+            }
         case "exact": hints.isExact = try option.truth()
         case "normalise": hints.normalises = try option.truth()
         case "format": hints.format = try option.value("is csv, json or xlsx", FileFormat.init(word:))

@@ -5,17 +5,32 @@ import Tabular
 
 /// How far an import has come. Every record up to and including `line` is acknowledged or rejected.
 package struct ImportProgress: Equatable, Sendable {
+    /// What the import has done to the dataset, as far as it knows.
+    package enum Effect: Sendable {
+        /// Nothing: it has sent no write, or its load is not committed.
+        case none
+        /// The commit of its load has had no answer.
+        case unknown
+        /// Its load is committed, and takes effect whatever becomes of the import.
+        case committed
+        /// It has no load, so each batch has taken effect by itself.
+        case batches
+    }
+
+    package var effect: Effect = .none
+    /// The number of its load; nil if it has none.
+    package var load: LogIndex?
     package var line = 0
     package var read = 0
     package var written = 0
-    /// Those of `written` that had the file's values already, perhaps from an interrupted attempt.
+    /// Those of `written` that had the file's values already.
     package var unchanged: Int = 0
     package var rejected = 0
     /// Those of `rejected` whose other edits were written although some conflict.
     package var partlyWritten: Int = 0
     /// The log index of the last write.
     package var index: UInt64 = 0
-    /// The log index of the first write; nil before it, and 0 if an interrupted run has not saved it.
+    /// The log index of the first write; nil before it.
     package var firstIndex: UInt64?
 
     package init() {}
@@ -57,36 +72,41 @@ package struct ImportOptions: Sendable {
     package var isWhole = false
     /// For whom and why the import runs, for the disclosure log.
     package var context = RequestContext()
+    /// Erased keys that the owner brings back.
+    package var readmitted: [[UInt8]] = []
+    /// False for writes that are no import. They are sent as ordinary batches.
+    package var isLoad: Bool = true
     /// Gives each record's write, for a caller that has decided its kind and condition. No record is read then.
     package var plannedWrite: (@Sendable (MappedRecord) -> WriteOperation)?
 
     package init() {}
 }
 
-/// Stores the rejected lines and the progress of an import.
+/// Is told the rejected lines and the progress of an import.
 package protocol ImportJournal: AnyObject {
     func write(_ rejects: [Reject]) throws(FileError)
-    /// - Parameter isLast: nothing comes after it.
-    func save(_ progress: ImportProgress, isLast: Bool) throws(FileError)
+    func note(_ progress: ImportProgress)
 }
 
-/// What an import did, including the interrupted runs that it resumes.
+/// What an import did.
 package struct ImportSummary: Sendable {
     package var progress: ImportProgress
     package var milliseconds: Double
-    /// Records that this run wrote.
-    package var writtenNow: Int
     package var rejects: RejectGroups
     /// The first records of a dry run that are not rejected.
     package var sample: [MappedRecord] = []
-    /// Records that this run rejected because others have their unique values.
+    /// Records that it rejected because others have their unique values.
     package var duplicates = 0
-    /// How many records at the start of a mirror's surplus are removed already.
-    package var removed = 0
+    /// The records that a mirror has removed; nil if it has removed none because a row's key is not readable.
+    package var removed: Int?
+    /// Whether a rejected row has no readable key, so that a mirror removes nothing.
+    package var hasUnreadableKey: Bool = false
+    /// The records of a mirror's surplus that have changed meanwhile, and stay.
+    package var spared: [MirrorPlan.Surplus] = []
     /// See `ImportOptions.isPlan`. That of an import which writes has only the new rows of a file with versions.
     package var plan: ImportPlan = ImportPlan()
 
-    package var recordsPerSecond: Double { milliseconds > 0 ? Double(writtenNow) * 1_000 / milliseconds : 0 }
+    package var recordsPerSecond: Double { milliseconds > 0 ? Double(progress.written) * 1_000 / milliseconds : 0 }
 }
 
 /// Why an import ended before the end of the file.
@@ -94,6 +114,14 @@ package enum ImportFailure: Error {
     case client(KhoError)
     case journal(FileError)
     case file(FileRefusal)
+
+    /// How often an import of a file is tried while its load is outdated.
+    package static let attemptsMax: Int = 5
+
+    /// Whether nothing was written, and the import should begin again with a new description.
+    package var isOutdatedLoad: Bool {
+        if case .client(let error) = self { error.isNode(.loadOutdated) } else { false }
+    }
 }
 
 /// Rejects counted by column and cause: one mistake is often made in every line.
@@ -111,6 +139,8 @@ package struct RejectGroups: Equatable, Sendable {
     package private(set) var others = 0
     /// Whether any has the rule `conflict`.
     package private(set) var hasConflicts: Bool = false
+    /// Whether any has the rule `erased`.
+    package private(set) var hasErased: Bool = false
 
     private static let groupsMax = 100
 
@@ -118,6 +148,7 @@ package struct RejectGroups: Equatable, Sendable {
 
     package mutating func add(_ reject: Reject) {
         if reject.rule == .conflict { hasConflicts = true }
+        if reject.rule == .erased { hasErased = true }
         // The one message that speaks of another line.
         let message = reject.rule == .duplicateKey ? "an earlier line has the same key" : reject.message
         let position = groups.firstIndex { $0.message == message && $0.column == reject.column }

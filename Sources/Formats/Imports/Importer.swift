@@ -22,20 +22,23 @@ extension FileRecords: RecordSource {
     package var file: FileRecords? { self }
 }
 
-/// Imports a file: makes batches of its records, keeps several under way, and settles them in the order of the file. Owned by one task.
+/// Imports a file as one load: stages batches of its records, several at a time, commits, and waits for the outcome.
+/// Where the cluster takes no load, the same batches are ordinary writes. Owned by one task.
 package final class Importer {
-    private let rows: any RecordSource
-    private let dataset: DatasetDescription
-    private var sender: BatchSender
-    private let options: ImportOptions
-    private let journal: (any ImportJournal)?
+    let rows: any RecordSource
+    let dataset: DatasetDescription
+    var sender: BatchSender
+    let options: ImportOptions
+    let journal: (any ImportJournal)?
     private let tell: (Int) -> Void
-    private var progress: ImportProgress
+    var progress: ImportProgress = ImportProgress()
+    var load: RunningLoad?
 
     private var nextNumber = 0
+    private var nextOrder: UInt32 = 0
     private var isAtEnd = false
-    private var failure: ImportFailure?
-    /// A batch may or may not be written. The failure that `run` throws can be that of another batch.
+    var failure: ImportFailure?
+    /// Without a load: a batch may or may not be written. The failure that `run` throws can be that of another batch.
     package private(set) var hasUnknownOutcome = false
     /// What is wrong with the file, so that its rest cannot be read.
     private var fault: FileRefusal?
@@ -44,44 +47,44 @@ package final class Importer {
     private var nextToSettle = 0
     /// Records that name others of their own code list.
     private var held: HeldRecords
-    /// The first batch with such a record. It and all behind it are settled when these are sent: so rejects stay in the order of the file, and an import that is
-    /// resumed reads these records again.
+    /// The first batch with such a record. It and all behind it are settled when these are sent, so rejects stay in the order of the file.
     private var firstHeld: Int?
     private var unsettled = BatchOutcome()
     private var postponed = PostponedDuplicates()
-    private var duplicates = 0
+    var duplicates: Int = 0
     /// Records that are held, or sent and not answered.
     private var waiting = 0
-    private var writtenNow = 0
     private var rejects = RejectGroups()
+    /// Rejects that wait for those of the load's steps, so that all are told in the order of the file.
+    private var untold: [Reject] = []
+    /// See `BatchOutcome.splitLines`.
+    var splitLines: Set<Int> = []
+    /// A row may be that of any record, so a mirror must remove none.
+    private var hasUnreadableKey: Bool = false
+    var removed: Int?
+    var spared: [MirrorPlan.Surplus] = []
     private var sample: [MappedRecord] = []
     private var plan: ImportPlan = ImportPlan()
     /// Is given all changes of a plan, in the order of the file. An error stops the plan.
     package var takeChanges: ([RecordChange]) throws(FileError) -> Void = { _ in }
-    private var savedAt = MonotonicTime.now()
-    private var hasSaved: Bool = false
 
     /// Records that a dry run shows.
     private static let sampleRecords = 5
     private static let batchBytes = 1 << 20
-    private static let saveMilliseconds: UInt64 = 500
     /// Bytes of held records, and of rejects that wait for them, with which they are sent before the end of the file.
     private static let heldBytesMax = 32 << 20
     private static let rejectBytes = 256
 
-    /// - Parameter progress: of an interrupted import of the same file, which is gone on with.
     /// - Parameter journal: is told of all rejects and, now and then, how far it is.
     /// - Parameter tell: is told how many lines from the file's beginning on are done.
     package init(
         _ rows: any RecordSource, into dataset: DatasetDescription, by client: KhoClient,
-        from progress: ImportProgress = ImportProgress(),
         _ options: ImportOptions = ImportOptions(), journal: (any ImportJournal)? = nil,
         tell: @escaping (Int) -> Void = { _ in }
     ) {
         self.rows = rows
         self.dataset = dataset
         self.options = options
-        self.progress = progress
         self.journal = journal
         self.tell = tell
         sender = BatchSender(client: client, dataset: dataset, versions: rows.versionColumn, options)
@@ -91,29 +94,28 @@ package final class Importer {
         held = HeldRecords(of: dataset)
     }
 
-    /// Ends when everything is settled, or nothing can be any more; then the state says how far it came.
+    /// Ends when the load is done, or everything is settled. After a failure the journal knows the `effect`.
     ///
-    /// - Parameter mirror: its surplus may hold unique values that the file needs. Some of it is then removed, but only
-    ///   in the batch that completes an import without rejects.
+    /// - Parameter mirror: its surplus is removed too, unless a row has no readable key.
     package func run(mirror: MirrorPlan? = nil) async throws(ImportFailure) -> ImportSummary {
         let begun = MonotonicTime.now()
         try await keepStoredKeys()
-        if options.plannedWrite == nil, !options.isDryRun { sender.skipsUnchanged = await sender.isOwner(of: dataset) }
+        if !options.isDryRun { try await begin() }
         repeat {
             await send({ failure != nil || isAtEnd || isFull ? nil : nextBatch() }, take)
             await release()
         } while failure == nil && !isAtEnd
-        let removed = await retryDuplicates(removing: mirror?.surplus ?? [])
-        if let fault, fault.line > 0 {
-            do throws(FileError) {
-                try journal?.write([Reject(line: fault.line, rule: .unreadable, message: fault.message)])
-            } catch { fail(error) }
-        }
-        save(isLast: true)
+        let freed = await retryDuplicates(removing: hasUnreadableKey ? [] : mirror?.surplus ?? [])
+        if let mirror, failure == nil, !hasUnreadableKey, !options.isDryRun { await remove(mirror, after: freed) }
+        if let load { await finish(load, mirror?.surplus ?? []) }
+        if let fault { untold.append(Reject(line: fault.line, rule: .unreadable, message: fault.message)) }
+        tellRejects()
+        journal?.note(progress)
         if let failure { throw failure }
         return ImportSummary(
-            progress: progress, milliseconds: MonotonicTime.now().milliseconds(since: begun), writtenNow: writtenNow,
-            rejects: rejects, sample: sample, duplicates: duplicates, removed: removed, plan: plan)
+            progress: progress, milliseconds: MonotonicTime.now().milliseconds(since: begun), rejects: rejects,
+            sample: sample, duplicates: duplicates, removed: removed, hasUnreadableKey: hasUnreadableKey,
+            spared: spared, plan: plan)
     }
 
     /// A key that is stored with its line break stays as it is, or its record would get a twin with a space.
@@ -147,9 +149,11 @@ package final class Importer {
                 }
                 guard let outcome = await group.next() else { break }
                 underWay -= 1
-                if outcome.failure == .outcomeUnknown { hasUnknownOutcome = true }
+                load?.commit.sum &+= outcome.indexSum
+                if outcome.wasFiltered { load?.commit.reliesOnDataset = true }
+                if outcome.failure == .outcomeUnknown, load == nil { hasUnknownOutcome = true }
                 // Also of a batch that is never settled, since an undo must cover it.
-                if let first = outcome.firstIndex {
+                if let first = outcome.firstIndex, load == nil {
                     progress.noteWrite(at: first)
                     progress.noteWrite(at: outcome.index)
                 }
@@ -164,7 +168,6 @@ package final class Importer {
 
     /// Sends the records that were held, and settles what waited for them.
     private func release() async {
-        // Where a batch was lost, the import goes on from there another time.
         guard firstHeld != nil, nextToSettle == nextNumber else { return }
         let (groups, circle) = held.release()
         for group in groups {
@@ -193,7 +196,6 @@ package final class Importer {
 
     /// Gives the postponed duplicates their last try, and settles what waited for them. Returns how many it removed.
     private func retryDuplicates(removing surplus: [MirrorPlan.Surplus]) async -> Int {
-        // An import that is resumed must read them again.
         guard failure == nil || fault != nil else { return 0 }
         var removed = 0
         if failure == nil, !postponed.outcome.duplicates.isEmpty {
@@ -216,12 +218,12 @@ package final class Importer {
     }
 
     /// Writes records whatever their batches were. Nil if it failed.
-    private func write(_ records: [MappedRecord]) async -> BatchOutcome? {
+    func write(_ records: [MappedRecord], isRemoval: Bool = false) async -> BatchOutcome? {
         var rest = records[...]
         var all = BatchOutcome()
         func next() -> ImportBatch? {
             guard !rest.isEmpty, all.failure == nil else { return nil }
-            var batch = ImportBatch(number: 0)
+            var batch = ImportBatch(number: 0, order: isRemoval ? 0 : takeOrder())
             while batch.records.count < options.batchRecords, batch.bytes < Self.batchBytes,
                 let record = rest.popFirst()
             {
@@ -232,7 +234,7 @@ package final class Importer {
         }
         await send(next) { outcome in
             all.add(outcome)
-            waiting -= outcome.written + outcome.rejects.count
+            if !isRemoval { waiting -= outcome.written + outcome.rejects.count }
             tellProgress()
         }
         if let error = all.failure { fail(error) }
@@ -241,8 +243,13 @@ package final class Importer {
 
     // MARK: Reading
 
+    private func takeOrder() -> UInt32 {
+        nextOrder += 1
+        return nextOrder
+    }
+
     private func nextBatch() -> ImportBatch {
-        var batch = ImportBatch(number: nextNumber, lastLine: progress.line)
+        var batch = ImportBatch(number: nextNumber, lastLine: progress.line, order: takeOrder())
         nextNumber += 1
         batch.records.reserveCapacity(options.batchRecords)
         let needsEveryField = dataset.needsEveryField(isWhole: options.isWhole)
@@ -258,11 +265,12 @@ package final class Importer {
                 isAtEnd = true
                 break
             }
-            guard row.line > progress.line else { continue }
             batch.lastLine = row.line
             batch.read += 1
             switch row.outcome {
-            case let .rejected(rejects): batch.rejects += rejects
+            case let .rejected(rejects):
+                batch.rejects += rejects
+                if rows.file?.rejectedKey.flatMap({ options.fileKeys?.contains($0) }) != true { hasUnreadableKey = true }
             case let .record(record):
                 if needsEveryField, let reject = dataset.rejectOfIncomplete(record) {
                     batch.rejects.append(reject)
@@ -299,7 +307,7 @@ package final class Importer {
 
     private func tellProgress() {
         tell(max(progress.line, postponed.outcome.lastLine, unsettled.lastLine - waiting))
-        save(isLast: false)
+        journal?.note(progress)
     }
 
     private func conclude(_ outcome: BatchOutcome) {
@@ -308,43 +316,43 @@ package final class Importer {
 
     private func settle(_ outcome: BatchOutcome) {
         var outcome = outcome
-        progress.partlyWritten += outcome.separatePartlyWritten()
+        let split = outcome.separatePartlyWritten()
+        progress.partlyWritten += split.count
+        if load != nil { splitLines.formUnion(split) }
         progress.line = max(progress.line, outcome.lastLine)
         progress.read += outcome.read
         progress.written += outcome.written
         progress.unchanged += outcome.unchanged
-        writtenNow += outcome.written
         duplicates += outcome.duplicates.count
         progress.rejected += Set(outcome.rejects.map(\.line)).count
-        progress.index = max(progress.index, outcome.index.rawValue)
-        for reject in outcome.rejects { rejects.add(reject) }
+        note(outcome.rejects)
         plan.unchanged += outcome.unchanged
         if let time = outcome.changedAt { plan.changedAt = max(plan.changedAt ?? time, time) }
         for change in outcome.changes { plan.add(change) }
         do throws(FileError) {
             if !outcome.changes.isEmpty { try takeChanges(outcome.changes) }
-            if !outcome.rejects.isEmpty { try journal?.write(outcome.rejects) }
         } catch { fail(error) }
     }
 
+    func note(_ more: [Reject]) {
+        untold += more
+        if load == nil || untold.count * Self.rejectBytes >= Self.heldBytesMax { tellRejects() }
+    }
+
+    private func tellRejects() {
+        guard !untold.isEmpty else { return }
+        let sorted = exchange(&untold, with: []).sorted { $0.line < $1.line }
+        for reject in sorted { rejects.add(reject) }
+        do throws(FileError) { try journal?.write(sorted) } catch { fail(error) }
+    }
+
     /// What is before a line that cannot be read is not done either.
-    private func fail(_ error: KhoError) {
+    func fail(_ error: KhoError) {
         if failure == nil || fault != nil { failure = .client(error) }
         fault = nil
     }
 
-    private func fail(_ error: FileError) {
+    func fail(_ error: FileError) {
         if failure == nil { failure = .journal(error) }
-    }
-
-    private func save(isLast: Bool) {
-        let now = MonotonicTime.now()
-        // The batches that were sent first include the import's first write, which an undo needs.
-        let isFirstDue: Bool = !hasSaved && nextToSettle >= options.concurrency
-        guard let journal, isLast || isFirstDue || now > savedAt.adding(milliseconds: Self.saveMilliseconds) else {
-            return
-        }
-        (savedAt, hasSaved) = (now, true)
-        do throws(FileError) { try journal.save(progress, isLast: isLast) } catch { fail(error) }
     }
 }

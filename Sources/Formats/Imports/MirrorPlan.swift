@@ -23,6 +23,9 @@ package struct MirrorPlan: Sendable {
         }
     }
 
+    /// The line of the first deletion in a load. No file has so many.
+    package static let firstLine: Int = 1 << 31
+
     package private(set) var surplus: [Surplus] = []
     /// Records that the file lacks and that stay, since they were written after its download.
     package private(set) var newer: [Surplus] = []
@@ -32,7 +35,8 @@ package struct MirrorPlan: Sendable {
     /// A plan that removes nothing.
     package init() {}
 
-    /// Scans the key of each record that the caller sees, and keeps those that the file lacks.
+    /// Finds the records that the file lacks. The owner sends hashes of the file's keys, and is told only the others, so
+    /// its nightly mirror is no reading of the whole register. Any other writer scans every key.
     ///
     /// - Parameter keys: of the file.
     /// - Parameter download: its log index or else its time, as far as they are known.
@@ -43,19 +47,24 @@ package struct MirrorPlan: Sendable {
         async throws(KhoError)
     {
         let options = ReadOptions(fields: [], context: context, deadline: timeout)
-        for try await record in client.scan(
-            dataset.id, Selection(), batchRecords: UInt16(Limits.scanBatchRecords), options)
-        {
-            records += 1
-            guard !keys.contains(record.key) else { continue }
-            // A caller that sees only part of a record may also see only some of the records.
-            guard let modifiedAt = record.modifiedAt else { throw KhoError.invalid(Self.needsAll) }
-            let lacking = Surplus(key: record.key, modifiedAt: modifiedAt)
-            let isNewer =
-                download.index.map { modifiedAt > $0 }
-                ?? (record.modifiedTime?.milliseconds ?? 0 >= download.time ?? .max)
-            if isNewer { newer.append(lacking) } else { surplus.append(lacking) }
+        let scan = client.scan(dataset.id, Selection(), batchRecords: UInt16(Limits.scanBatchRecords), options)
+        let parts: [KeyExceptions?] = await client.isOwner(of: dataset) ? keys.exceptions() : [nil]
+        for exceptions in parts {
+            for try await record in scan.except(exceptions) {
+                records += 1
+                guard exceptions?.admits(record.key.span.bytes) ?? !keys.contains(record.key) else { continue }
+                // A caller that sees only part of a record may also see only some of the records.
+                guard let modifiedAt = record.modifiedAt else { throw KhoError.invalid(Self.needsAll) }
+                let lacking = Surplus(key: record.key, modifiedAt: modifiedAt)
+                let isNewer =
+                    download.index.map { modifiedAt > $0 }
+                    ?? (record.modifiedTime?.milliseconds ?? 0 >= download.time ?? .max)
+                if isNewer { newer.append(lacking) } else { surplus.append(lacking) }
+            }
         }
+        surplus.sort { $0.key.lexicographicallyPrecedes($1.key) }
+        newer.sort { $0.key.lexicographicallyPrecedes($1.key) }
+        if let figures = dataset.summary?.figures { records = max(Int(clamping: figures.records), surplus.count) }
     }
 
     /// The keys of the surplus, as an array of texts.
@@ -63,36 +72,24 @@ package struct MirrorPlan: Sendable {
 
     private static let needsAll = "only a caller that sees every field of every record can mirror a file"
 
-    /// Removes the surplus, except for records that have changed meanwhile. Returns how many were removed.
+    /// The deletions as rows of an import.
     ///
-    /// - Parameter done: `ImportSummary.removed`. These are skipped, and counted in the result.
-    /// - Parameter wrote: is told the log index of each batch.
-    /// - Parameter spared: is told each record that has changed.
-    package func remove(
-        from dataset: DatasetDescription, by client: KhoClient, timeout: Duration, after done: Int = 0,
-        wrote: (LogIndex) -> Void = { _ in }, spared: (Surplus) -> Void = { _ in }
-    ) async throws(KhoError) -> Int {
-        var removed = done
-        var rest = surplus.dropFirst(done)
-        while !rest.isEmpty {
-            var part = Array(rest.prefix(Self.batch))
-            rest = rest.dropFirst(part.count)
-            while !part.isEmpty {
-                let operations = part.map { $0.removal(from: dataset.id) }
-                do throws(KhoError) {
-                    wrote(try await client.batch(operations, WriteOptions(deadline: timeout)).value)
-                    removed += part.count
-                    break
-                } catch {
-                    guard case let .node(refusal) = error, refusal.code == .conflict, let index = refusal.operation,
-                        index < part.count
-                    else { throw error }
-                    spared(part.remove(at: index))
-                }
-            }
+    /// - Parameter done: so many are removed already, and left out.
+    func removals(after done: Int) -> [MappedRecord] {
+        surplus.indices.dropFirst(done).map { index in
+            var record = MappedRecord(line: Self.firstLine + index, key: surplus[index].key, values: [])
+            record.planned = (.delete, .modifiedAt(surplus[index].modifiedAt), nil)
+            return record
         }
-        return removed
     }
+}
 
-    private static let batch = 256
+extension KhoClient {
+    /// Whether the caller is a system of the dataset's owner. Nodes skip nothing for others, who would only be refused
+    /// twice, and charged twice for a duplicate.
+    func isOwner(of dataset: DatasetDescription) async -> Bool {
+        guard dataset.summary?.figures != nil, let principal = try? await identity().principal else { return false }
+        let agency = principal.utf8.split(separator: UInt8(ascii: "/")).dropFirst().first
+        return agency?.elementsEqual(dataset.owner.utf8) == true
+    }
 }

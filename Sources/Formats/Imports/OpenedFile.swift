@@ -11,7 +11,7 @@ package struct OpenedFile {
     package private(set) var assumptions: [OptionText] = []
     /// The keys of the file. With the hint `isExact`, nil unless `needsKeys` asks for them.
     package private(set) var keys: KeyHashes?
-    /// Whether rows are rejected and `keys` lacks theirs, so that it does not show which records the file lacks.
+    /// Whether rows have no readable key, so that it does not show which records the file lacks.
     package private(set) var lacksKeys: Bool = false
     /// The line of the last record. Nil with the hint `isExact`.
     package private(set) var lastLine: Int?
@@ -25,6 +25,8 @@ package struct OpenedFile {
     private var origin: Workbook.Origin?
     private var downloadedKeys: Set<UInt32> = []
     private var surveyed: SurveyedFile?
+    /// The fields that some row has. Empty without `keys`.
+    private var namedFields: [FieldID] = []
 
     /// The code of the dataset from which the file was exported, if it says so.
     package var source: String? { records.versionColumn?.dataset ?? (origin?.dataset == "" ? nil : origin?.dataset) }
@@ -57,6 +59,7 @@ package struct OpenedFile {
                 let found = try first.readKeys()
                 keys = found.keys
                 lacksKeys = found.hasRejects
+                namedFields = first.records.fields
             }
             return
         }
@@ -109,6 +112,7 @@ package struct OpenedFile {
         shortenedLine = surveyed.shortenedLine
         origin = surveyed.origin
         self.surveyed = surveyed
+        namedFields = records.fields
         let keeping = dataset.fieldsKept(isWhole: isWhole)
         kept = surveyed.missing.filter { keeping.contains($0.id) }
         cleared = surveyed.missing.filter { !keeping.contains($0.id) && dataset.schema.field($0.id) != nil }
@@ -165,10 +169,11 @@ package struct OpenedFile {
     /// Adds what the file decides to the options. Throws if its rows are to be compared with their records, and the
     /// writer may not read these, or would reach its daily limit on the way.
     ///
-    /// - Parameter isMirror: the keys of all records will be read too.
+    /// - Parameter isMirror: the keys of all records will be read too, and each record becomes equal to its row.
     package func prepare(_ options: inout ImportOptions, for dataset: DatasetDescription, isMirror: Bool = false)
         throws(KhoError)
     {
+        if isMirror { records.fill(namedFields) }
         options.fileKeys = keys
         options.takesNames = !records.isExact && options.plannedWrite == nil
         options.downloadedKeys = downloadedKeys
@@ -227,14 +232,15 @@ package struct OpenedFile {
         return count
     }
 
-    /// Reads all records. One that is rejected gives no key.
+    /// Reads all rows, and tells whether one has no readable key.
     private func readKeys() throws(FileRefusal) -> (keys: KeyHashes, hasRejects: Bool) {
         var keys = KeyHashes()
         var hasRejects = false
         // The import may accept such a row, and `hasRejects` must hold for it too.
         records.keepWithheld()
         while let (_, outcome) = try records.next() {
-            if case let .record(record) = outcome { keys.insert(record.key) } else { hasRejects = true }
+            let key = if case let .record(record) = outcome { record.key } else { records.rejectedKey }
+            if let key { keys.insert(key) } else { hasRejects = true }
         }
         keys.sort()
         return (keys, hasRejects)

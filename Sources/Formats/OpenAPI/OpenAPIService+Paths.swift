@@ -51,6 +51,8 @@ extension OpenAPIService {
                 "orders": [
                     "type": "array", "items": text, "description": "Orders that an index serves without `where`",
                 ],
+                "loadedAt": ["type": "string", "description": "When the owner's last import was committed"],
+                "loading": ["type": "boolean", "description": "That import is still being applied"],
                 "pause": [
                     "type": "object", "properties": ["from": text, "until": text, "reason": text],
                     "description": "An announced or current pause, in which requests for records get KHO-2005",

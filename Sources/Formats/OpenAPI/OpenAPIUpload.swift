@@ -37,6 +37,7 @@ extension OpenAPIDocument {
                     "outdated": number("Always 0"),
                     "rejected": number("Records that were not written, or only in part"), "dryRun": ["type": "boolean"],
                     "partlyWritten": number("Rejected rows whose other edits were written; absent if there are none"),
+                    "load": number("Number of the load, by which it can be undone; absent if there was none"),
                     "assumed": texts("What the file left open, and how it was read"),
                     "kept": texts("Fields that the file does not name: they keep their values"),
                     "cleared": texts("The same fields, where they were cleared"),
@@ -92,6 +93,9 @@ extension OpenAPIDocument {
         option("exact", ["type": "boolean"], "Read the file as an export writes it, and assume nothing"),
         option("normalise", ["type": "boolean"], "With exact: put texts into Unicode normalisation form C"),
         option("overwrite", ["type": "boolean"], "Write a workbook although records have changed since its download"),
+        option(
+            "readmit", ["type": "array", "items": text, "maxItems": .int(Int64(Limits.readmittedKeys))],
+            "Keys to write although their records were erased; only for the owner"),
     ]
 
     private static let text: Document = ["type": "string"]

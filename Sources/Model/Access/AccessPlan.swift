@@ -198,6 +198,15 @@ package final class AccessPlan: Sendable {
             level: .newest, pausing: Pausing(), policyIndex: catalogue.policyIndex)
     }
 
+    /// The plan with the grants of `encodedGrants`, whatever has become of their agreements.
+    package static func restored(
+        from bytes: [UInt8], for dataset: Dataset, in catalogue: Catalogue
+    ) throws(DecodingError) -> AccessPlan {
+        AccessPlan(
+            principal: .anyone(of: dataset.owner), dataset: dataset, in: catalogue, grants: try grants(decoding: bytes),
+            terms: [], validUntil: nil, level: catalogue.level, pausing: Pausing(), policyIndex: catalogue.policyIndex)
+    }
+
     /// Whether every registered system sees the dataset's records, at the least their keys. A class that shows no field
     /// shows no record; but a code list is there for its keys.
     package static func showsEverybody(_ dataset: Dataset, level: Level = .newest) -> Bool {

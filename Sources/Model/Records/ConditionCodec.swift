@@ -13,18 +13,22 @@ extension Condition {
         return out.bytes
     }
 
-    package init(decoding bytes: [UInt8]) throws(DecodingError) {
+    /// - Parameter isSubstituted: attributes were replaced by their values, which may have made it larger.
+    package init(decoding bytes: [UInt8], isSubstituted: Bool = false) throws(DecodingError) {
         self = try bytes.reading { reader throws(DecodingError) in
-            let condition = try Condition(from: &reader)
+            let condition = try Condition(from: &reader, isSubstituted: isSubstituted)
             try reader.expectEnd()
             return condition
         }
     }
 
     /// Refuses what exceeds `Limits.conditionDepth` or `Limits.conditionNodes`.
-    package init(from reader: inout ByteReader) throws(DecodingError) {
-        var nodes = 0
-        root = try Self.decode(&reader, depth: Limits.conditionTreeDepth, nodes: &nodes)
+    package init(from reader: inout ByteReader, isSubstituted: Bool = false) throws(DecodingError) {
+        // Each comparison may have become a negated IN.
+        var nodes = isSubstituted ? -Limits.conditionNodes : 0
+        root = try Self.decode(
+            &reader, depth: Limits.conditionTreeDepth + (isSubstituted ? 1 : 0), nodes: &nodes,
+            valuesMax: isSubstituted ? .max : Limits.conditionValues)
     }
 
     private static func encode(_ node: Node, into out: inout ByteWriter) {
@@ -68,7 +72,7 @@ extension Condition {
         }
     }
 
-    private static func decode(_ reader: inout ByteReader, depth: Int, nodes: inout Int) throws(DecodingError) -> Node {
+    private static func decode(_ reader: inout ByteReader, depth: Int, nodes: inout Int, valuesMax: Int) throws(DecodingError) -> Node {
         let start = reader.position
         nodes += 1
         guard depth > 0 else { throw .invalid(at: start, "a condition nested too deeply") }
@@ -82,7 +86,7 @@ extension Condition {
         case 2:
             let field = try decodeField(&reader)
             let count = try reader.readCount16(minimumSize: 5)
-            guard count <= Limits.conditionValues else { throw .invalid(at: start, "IN has too many values") }
+            guard count <= valuesMax else { throw .invalid(at: start, "IN has too many values") }
             var operands: [Operand] = []
             for _ in 0..<count { operands.append(try decodeOperand(&reader)) }
             return .among(field, operands)
@@ -91,10 +95,10 @@ extension Condition {
         case 5, 6:
             var parts: [Node] = []
             for _ in 0..<(try reader.readCount16(minimumSize: 2)) {
-                parts.append(try decode(&reader, depth: depth - 1, nodes: &nodes))
+                parts.append(try decode(&reader, depth: depth - 1, nodes: &nodes, valuesMax: valuesMax))
             }
             return tag == 5 ? .and(parts) : .or(parts)
-        case 7: return .not(try decode(&reader, depth: depth - 1, nodes: &nodes))
+        case 7: return .not(try decode(&reader, depth: depth - 1, nodes: &nodes, valuesMax: valuesMax))
         default: throw .invalid(at: start, "unknown part of a condition")
         }
     }

@@ -106,6 +106,10 @@ public struct DatasetSummary: Equatable, Sendable {
     public var pause: Pause?
     /// The day on which the owner last confirmed an open dataset. Nil beside `figures`, in whose place it is sent.
     package var confirmedOn: LocalDay?
+    /// Milliseconds since 1970 at which the owner's last load was committed. Nil if there was none, or without `figures`.
+    public var loadedAt: Int64?
+    /// Whether that load is still being applied.
+    public var isLoading: Bool = false
 
     /// A summary without what is not known.
     public init(ownerName: String, figures: Figures? = nil, about: AboutDataset? = nil) {
@@ -115,7 +119,7 @@ public struct DatasetSummary: Equatable, Sendable {
     // Layout: owner's name string16 · records u64, digest 16, last change i64, all 0 where they are not told · whether
     // they are u8 · whether the owner says more u8, and then what `AboutDataset` writes · changes bool · count u8,
     // order string16 … · person string16, source string16, both empty for none · pause: from i64, until i64, reason
-    // string16, begun bool. Parts that say nothing are left out from the end. Without figures, the last change is the
+    // string16, begun bool; it ends at 0 if there is none · with `Feature.loads`: loaded at i64, loading bool. Parts that say nothing are left out from the end. Without figures, the last change is the
     // start of `confirmedOn`, which earlier releases ignore: they would read anything appended as a pause.
 
     package func encode(into out: inout ByteWriter) {
@@ -127,7 +131,7 @@ public struct DatasetSummary: Equatable, Sendable {
         out.write(figures != nil)
         out.write(about != nil)
         about?.encode(into: &out)
-        let saysMore = person != nil || about?.source != nil || pause != nil
+        let saysMore = person != nil || about?.source != nil || pause != nil || loadedAt != nil
         if keepsChanges || !orders.isEmpty || saysMore { out.write(keepsChanges) }
         guard !orders.isEmpty || saysMore else { return }
         out.write(UInt8(orders.count))
@@ -135,11 +139,14 @@ public struct DatasetSummary: Equatable, Sendable {
         guard saysMore else { return }
         out.write16(person ?? "")
         out.write16(about?.source ?? "")
-        guard let pause else { return }
+        guard let pause = pause ?? loadedAt.map({ _ in Pause(from: 0, until: 0, reason: "") }) else { return }
         out.write(pause.from)
         out.write(pause.until)
         out.write16(pause.reason)
         out.write(pause.hasBegun)
+        guard let loadedAt else { return }
+        out.write(loadedAt)
+        out.write(isLoading)
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
@@ -163,5 +170,9 @@ public struct DatasetSummary: Equatable, Sendable {
         pause = Pause(
             from: try reader.readInt64(), until: try reader.readInt64(), reason: try reader.readString16(),
             hasBegun: try reader.readBool())
+        guard pause?.until == 0 || reader.remaining >= 9 else { return }
+        if pause?.until == 0 { pause = nil }
+        loadedAt = try reader.readInt64()
+        isLoading = try reader.readBool()
     }
 }

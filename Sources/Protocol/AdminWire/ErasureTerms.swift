@@ -22,6 +22,8 @@ package struct ErasureTerms: AdminObject {
     package var lastErasure: Int64 = 0
     /// The days for which the dataset's changes are stored; nil if it keeps none.
     package var changeDays: Int64?
+    /// The days for which a digest of the key keeps the record out of imports; nil before level 8.
+    package var digestDays: Int64?
     /// The fields whose values a change stores now.
     package var changeFields: [String] = []
     /// Whether reads of the dataset are in the disclosure log.
@@ -37,6 +39,7 @@ package struct ErasureTerms: AdminObject {
         coder.required("time", &time)
         coder.required("lastErasure", &lastErasure)
         coder.optional("changeDays", &changeDays)
+        coder.optional("digestDays", &digestDays)
         coder.required("changeFields", &changeFields)
         coder.required("logged", &isLogged)
         coder.required("members", &members)

@@ -5,9 +5,10 @@ extension NodeStatus {
         package var stateLimitBytes: Int64 = 0
         package var diskFreeBytes: Int64?
         package var diskBytes: Int64?
-        /// The parts of `stateBytes` that stored changes and indexes take. Release 0.8.0 does not send them.
+        /// The parts of `stateBytes` that stored changes, indexes and loads take. Release 0.8.0 does not send them.
         package var changeBytes: Int64?
         package var indexBytes: Int64?
+        package var loadBytes: Int64?
 
         package init() {}
         package init(stateBytes: Int64, stateLimitBytes: Int64, diskFreeBytes: Int64?, diskBytes: Int64?) {
@@ -22,6 +23,7 @@ extension NodeStatus {
             coder.required("diskBytes", &diskBytes)
             coder.optional("changeBytes", &changeBytes)
             coder.optional("indexBytes", &indexBytes)
+            coder.optional("loadBytes", &loadBytes)
         }
     }
 

@@ -14,6 +14,10 @@ package enum Feature {
     package static let wideSearch: UInt64 = 32
     /// `Write.skipsUnchanged`.
     package static let skipUnchanged: UInt64 = 64
-    /// All features that this build knows. Nodes of the last release have them too, so `KhoClient` requires them.
-    package static let all = watch | orderAndGroups | erasure | questions | alphabet | wideSearch | skipUnchanged
+    /// LOAD, `Write.mark`, `Scan.moment`, `Scan.exceptions`, and the last load in a description.
+    package static let loads: UInt64 = 128
+    /// The features that nodes of the last release have too, so `KhoClient` requires them.
+    package static let required = watch | orderAndGroups | erasure | questions | alphabet | wideSearch | skipUnchanged
+    /// All features that this build knows.
+    package static let all = required | loads
 }

@@ -40,7 +40,8 @@ public struct Selection: Equatable, Sendable {
 }
 
 /// Reads many records in the order of their keys: `preamble | selection | limit u32 | batch records u16 | credit u16 | token bytes16`.
-/// With `Feature.orderAndGroups`, `order string16` may follow.
+/// With `Feature.orderAndGroups`, `order string16` may follow, and then with `Feature.loads`
+/// `moment u64 | has exceptions u8, [exceptions]`.
 package struct Scan: WireMessage {
     package var preamble: RequestPreamble
     package var selection: Selection
@@ -54,6 +55,14 @@ package struct Scan: WireMessage {
     package var token: [UInt8]
     /// As `licence_date DESC` or `fold(owner)`; empty: by key.
     package var order: String
+    /// The log index of the snapshot that the records are read from, as an earlier batch's info has it. `newMoment`
+    /// takes one, and with 0 each batch has the newest state.
+    package var moment: LogIndex = LogIndex(0)
+    /// Ignored unless the caller is the dataset's owner, and asks for no moment.
+    package var exceptions: KeyExceptions?
+
+    /// See `moment`.
+    package static var newMoment: LogIndex { LogIndex(.max) }
 
     package init(
         preamble: RequestPreamble, selection: Selection, limit: UInt32 = 0, batchRecords: UInt16 = 0, credit: UInt16 = 4,
@@ -77,7 +86,12 @@ package struct Scan: WireMessage {
         out.write(batchRecords)
         out.write(credit)
         out.write16(token)
-        if !order.isEmpty { out.write16(order) }
+        let saysMore = moment != LogIndex(0) || exceptions != nil
+        if !order.isEmpty || saysMore { out.write16(order) }
+        guard saysMore else { return }
+        out.write(moment.rawValue)
+        out.write(exceptions != nil)
+        exceptions?.encode(into: &out)
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) { try self.init(from: &reader, features: Feature.all) }
@@ -92,6 +106,9 @@ package struct Scan: WireMessage {
         guard credit > 0 else { throw .invalid(at: reader.position - 2, "a scan begins with a credit of one batch or more") }
         token = try reader.copiedBytes16(max: Limits.pageTokenBytes)
         order = features & Feature.orderAndGroups == 0 || reader.isAtEnd ? "" : try reader.readString16(max: Limits.nameBytes)
+        guard reader.remaining > 8, features & Feature.loads != 0 else { return }
+        moment = LogIndex(try reader.readUInt64())
+        if try reader.readBool() { exceptions = try KeyExceptions(from: &reader) }
     }
 }
 

@@ -3,7 +3,7 @@ import Records
 
 /// A write: PUT, UPDATE, DELETE with one operation of that kind, or BATCH with several that take effect together or not at all.
 ///
-///     preamble | session u64 | sequence u64 | count u16, operation … | [described at u64 | [options u8]]
+///     preamble | session u64 | sequence u64 | count u16, operation … | [described at u64 | [options u8 | [mark]]]
 ///
 /// An operation is laid out as `WriteOperation` is; the preamble's dataset and fields are not looked at. No key may occur twice.
 package struct Write: WireMessage {
@@ -20,9 +20,11 @@ package struct Write: WireMessage {
     package var skipsUnchanged: Bool = false
     /// The writer has itself left out unchanged rows of its file, which an undo must know.
     package var omitsRows: Bool = false
+    /// Nil unless a BATCH has rows of an import.
+    package var mark: ImportMark?
 
-    /// The bits of `skipsUnchanged` and `omitsRows` in the options.
-    static let skipUnchangedBit: UInt8 = 1, omitsRowsBit: UInt8 = 2
+    /// The bits of `skipsUnchanged`, `omitsRows` and `mark` in the options.
+    static let skipUnchangedBit: UInt8 = 1, omitsRowsBit: UInt8 = 2, markBit: UInt8 = 4
 
     /// A batch.
     package init(batch operations: [WriteOperation], preamble: RequestPreamble, session: SessionID, sequence: UInt64) {
@@ -56,9 +58,11 @@ package struct Write: WireMessage {
         out.write(sequence)
         out.write(UInt16(operations.count))
         for operation in operations { operation.encode(into: &out) }
-        let options = (skipsUnchanged ? Self.skipUnchangedBit : 0) | (omitsRows ? Self.omitsRowsBit : 0)
+        var options = (skipsUnchanged ? Self.skipUnchangedBit : 0) | (omitsRows ? Self.omitsRowsBit : 0)
+        if mark != nil { options |= Self.markBit }
         if describedAt != LogIndex(0) || options != 0 { out.write(describedAt.rawValue) }
         if options != 0 { out.write(options) }
+        mark?.encode(into: &out)
     }
 
     /// As a BATCH; `init(opcode:from:)` takes the frame's opcode.
@@ -84,13 +88,14 @@ package struct Write: WireMessage {
         let options = opcode == .batch && reader.remaining > 0 ? try reader.readUInt8() : 0
         skipsUnchanged = options & Self.skipUnchangedBit != 0
         omitsRows = options & Self.omitsRowsBit != 0
+        if options & Self.markBit != 0 { mark = try ImportMark(from: &reader, operations: count) }
     }
 }
 
 /// The answer to a write that took effect: `info | index u64 | [unchanged u16]`.
 package struct Written: WireMessage {
     package var info: ReplyInfo
-    /// The log index at which it did; for a retry, that of the first application.
+    /// The log index at which it did; for a retry, that of the first application. 0 for a batch of a load whose rows are all unchanged.
     package var index: LogIndex
     /// With `Write.skipsUnchanged`: at least so many operations have changed no value.
     package var unchanged: UInt16

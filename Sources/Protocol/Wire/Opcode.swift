@@ -20,6 +20,8 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
     case update = 0x21
     case delete = 0x22
     case batch = 0x23
+    /// Begins, commits or aborts a load, or asks for its outcome.
+    case load = 0x24
 
     /// Following a dataset's changes. Answered with UNSUPPORTED on a connection without `Feature.watch`.
     case watch = 0x30
@@ -39,8 +41,9 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
     case records = 0x91
     case scanBatch = 0x92
     case counted = 0x94
-    /// Answers PUT, UPDATE, DELETE and BATCH.
+    /// Answers PUT, UPDATE, DELETE and BATCH, and a LOAD that changes something.
     case written = 0xA0
+    case loaded = 0xA4
     case changes = 0xB0
     case adminReply = 0xC0
     case stewardReply = 0xC1
@@ -56,8 +59,8 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
         switch self {
         case .hello, .ping: .connection
         case .cancel, .scanCredit: .control
-        case .bind, .openSession, .describe, .get, .multiGet, .scan, .count, .put, .update, .delete, .batch, .watch, .adminRequest, .steward: .request
-        case .welcome, .bound, .pong, .session, .description, .record, .records, .scanBatch, .counted, .written, .changes, .adminReply,
+        case .bind, .openSession, .describe, .get, .multiGet, .scan, .count, .put, .update, .delete, .batch, .load, .watch, .adminRequest, .steward: .request
+        case .welcome, .bound, .pong, .session, .description, .record, .records, .scanBatch, .counted, .written, .loaded, .changes, .adminReply,
             .stewardReply, .goAway, .error:
             .answer
         }

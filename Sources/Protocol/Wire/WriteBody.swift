@@ -18,6 +18,8 @@ package struct WriteBody: ~Escapable {
     package let skipsUnchanged: Bool
     /// See `Write.omitsRows`.
     package let omitsRows: Bool
+    /// See `Write.mark`.
+    package let mark: ImportMark?
 
     /// Throws where `Write` does. Allocates the array of operations.
     @_lifetime(copy body)
@@ -42,6 +44,7 @@ package struct WriteBody: ~Escapable {
         let options = hasOptions ? try reader.readUInt8() : 0
         skipsUnchanged = options & Write.skipUnchangedBit != 0
         omitsRows = options & Write.omitsRowsBit != 0
+        mark = options & Write.markBit == 0 ? nil : try ImportMark(from: &reader, operations: operations.count)
         self.operations = operations
         bytes = body.extracting(offset..<end)
     }

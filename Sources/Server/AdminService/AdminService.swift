@@ -183,6 +183,11 @@ struct AdminService: Sendable {
         case let .applied(.rejected(rejection)?, _):
             switch rejection.reason {
             case .denied, .unauthenticated: throw Failure(.denied, rejection.text)
+            case .loading:
+                var failure = Failure(.throttled)
+                failure.error = .loading
+                failure.error.detail = rejection.text
+                throw failure
             default: throw Failure(.refused, path: rejection.path, rejection.reason == .alreadyInitialised ? "the cluster has begun already" : rejection.text)
             }
         case let .applied(_, position): return Applied(index: Int64(position.index.rawValue))

@@ -10,6 +10,8 @@ package enum ControlMessage {
     case description(Description)
     case sessionOpened(SessionOpened)
     case written(Written)
+    /// It names lines, and no key or value. A writer whose duplicates need a line cannot load.
+    case loaded(LoadStatus)
     case steward(StewardReply)
 
     func write(to out: inout ByteWriter, stream: UInt32, max: Int) throws(FrameError) {
@@ -21,6 +23,7 @@ package enum ControlMessage {
         case let .description(message): try out.writeFrame(message, stream: stream, max: max)
         case let .sessionOpened(message): try out.writeFrame(message, stream: stream, max: max)
         case let .written(message): try out.writeFrame(message, stream: stream, max: max)
+        case let .loaded(message): try out.writeFrame(message, stream: stream, max: max)
         case let .steward(message): try out.writeFrame(message, stream: stream, max: max)
         }
     }

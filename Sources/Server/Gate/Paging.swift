@@ -22,8 +22,9 @@ package struct Paging {
             token, key: view.catalogue.tokenKey, principal: plan.principal, dataset: plan.dataset, selection: selection,
             fields: fields, arrangement: arrangement)
         guard let opened, (opened.use == .count) == (use == .count) else { throw .error(WireError(.invalidToken)) }
-        guard opened.rights == stamp(of: plan) else {
-            throw .error(outdated(pausedUntil: plan.endOfPause { opened.rights == stamp(of: $0) }))
+        let rights = opened.rights ^ lastLoad(plan, view)
+        guard rights == stamp(of: plan) else {
+            throw .error(outdated(pausedUntil: plan.endOfPause { rights == stamp(of: $0) }))
         }
         switch opened.position {
         case let .at(key): return .at(key)
@@ -45,13 +46,18 @@ package struct Paging {
     /// The plan's rights, and its folding where that counts: a position of one folding is none of the other.
     private func stamp(of plan: AccessPlan) -> UInt64 { plan.folding == .two && mayFold ? ~plan.rights : plan.rights }
 
+    /// A count's token ends with the owner's next load: the client would add up parts from before and after it.
+    private func lastLoad(_ plan: AccessPlan, _ view: borrowing ReadView) -> UInt64 {
+        use == .count ? (try? view.ownersLoad(of: plan.dataset))?.changedAt.rawValue ?? 0 : 0
+    }
+
     func token(for start: ReadView.Start, _ plan: AccessPlan, _ view: borrowing ReadView) -> [UInt8] {
         let position: PageToken.Position =
             switch start {
             case let .at(key): .at(key)
             case let .after(key): .after(key)
             }
-        let rights: UInt64 = stamp(of: plan)
+        let rights: UInt64 = stamp(of: plan) ^ lastLoad(plan, view)
         let use = use == .scan && !arrangement.isEmpty && start.isAmongWithheld ? .withheld : use
         return PageToken(use: use, principal: plan.principal, dataset: plan.dataset, rights: rights, position: position)
             .sealed(key: view.catalogue.tokenKey, selection: selection, fields: fields, arrangement: arrangement)

@@ -21,13 +21,16 @@ extension GatedRead {
     ///
     /// - Parameter examinedMax: evaluated after the query is logged, so it may begin a step that pauses. A pause in the
     ///   search for the `QuerySubject` would name the wrong person, or none.
+    /// - Parameter moment: has the records, if the view does not.
     package func fill(
         _ batch: RowBatch, for message: Scan, by search: inout QueryPlan, from start: ReadView.Start,
-        limits: BatchLimits, examinedMax: @autoclosure () -> Int, _ view: borrowing ReadView
+        limits: BatchLimits, examinedMax: @autoclosure () -> Int, at moment: ExportMoment? = nil,
+        _ view: borrowing ReadView
     ) throws(ReadRefusal) -> ReadView.ScanEnd {
         try batch.beginStep(of: request, under: search.plan)
         guard !exchange(&batch.awaitsShare, with: false) else { throw gate.noShare }
         let (query, selection, fields) = (search.query, message.selection, message.preamble.fields)
+        let exceptions = search.plan.isOwner && moment == nil ? message.exceptions : nil
         let read: LoggedRead? = try admit(
             .scan, search.plan, asked: fields?.union(query.fields), id: batch.receipt.id, view)
         // Also after an error, so that no row is ever in a batch without its ticket.
@@ -36,23 +39,31 @@ extension GatedRead {
             holdErrors(for: batch.receipt)
             if batch.omission == .limitReached { batch.awaitsShare = gate.batch.limits.lacksShare }
         }
-        if let read, !batch.isQueryLogged, read.personal.isAsked(by: selection, query) {
+        if let read, !batch.isQueryLogged, read.personal.isAsked(by: selection, query) || exceptions != nil {
             try logQuery(message.paging, query, in: read, view)
             batch.isQueryLogged = true
         }
         if batch.rows.bytes.capacity == 0 { swap(&batch.rows, &gate.spareRows) }
         (batch.omission, batch.pauseAtLimit) = (nil, read?.pauseAtLimit)
-        do throws(StoreError) {
-            return try view.find(
-                &search, from: start, keys: (selection.from, selection.to, selection.prefix), examinedMax: examinedMax()
-            ) { key, record in
-                let offset: Int = batch.appendScanRow(key, record, fields: fields)
-                let intake: RowIntake = batch.endRow(at: offset, isFound: true, limits) {
-                    guard let read else { return true }
-                    return gate.batch.logRead(record, key: key, in: read)
-                }
-                return intake == .more
+        func take(_ key: RawSpan, _ record: borrowing MaskedRecord) -> Bool {
+            let offset: Int = batch.appendScanRow(key, record, fields: fields)
+            let intake: RowIntake = batch.endRow(at: offset, isFound: true, limits) {
+                guard let read else { return true }
+                return gate.batch.logRead(record, key: key, in: read)
             }
+            return intake == .more
+        }
+        let keys = (selection.from, selection.to, selection.prefix)
+        do throws(StoreError) {
+            if let exceptions {
+                return try view.find(&search, from: start, keys: keys, examinedMax: examinedMax()) { key, record in
+                    exceptions.admits(key) ? take(key, record) : true
+                }
+            }
+            guard let moment else {
+                return try view.find(&search, from: start, keys: keys, examinedMax: examinedMax(), take)
+            }
+            return try moment.find(&search, from: start, keys: keys, examinedMax: examinedMax(), beside: view, take)
         } catch { throw .store(error) }
     }
 

@@ -5,7 +5,7 @@ import Wire
 package struct RequestMetrics: Sendable {
     /// What was asked.
     package enum Operation: UInt8, Sendable, CaseIterable {
-        case get, multiGet, scan, count, describe, bind, openSession, put, update, delete, batch, watch, steward
+        case get, multiGet, scan, count, describe, bind, openSession, put, update, delete, batch, watch, steward, load
 
         /// Returns nil for an opcode that is no request of a client.
         package init?(_ opcode: Opcode) {
@@ -23,6 +23,7 @@ package struct RequestMetrics: Sendable {
             case .batch: self = .batch
             case .watch: self = .watch
             case .steward: self = .steward
+            case .load: self = .load
             default: return nil
             }
         }
@@ -55,7 +56,7 @@ package struct RequestMetrics: Sendable {
     }
 
     /// The answered requests by operation, errors included.
-    private var answers = InlineArray<13, Int>(repeating: 0)
+    private var answers = InlineArray<14, Int>(repeating: 0)
     /// The errors by operation and failure.
     private var failures = [Int](repeating: 0, count: Operation.allCases.count * Failure.allCases.count)
 
@@ -137,7 +138,7 @@ package struct RequestMetrics: Sendable {
         case .count: scans.add(nanoseconds: nanoseconds)
         case .put, .update, .delete, .batch: writes.add(nanoseconds: nanoseconds)
         // Each batch of a scan is timed by itself, and a WATCH without its wait.
-        case .get, .scan, .watch, .describe, .bind, .openSession, .steward: break
+        case .get, .scan, .watch, .describe, .bind, .openSession, .steward, .load: break
         }
     }
 

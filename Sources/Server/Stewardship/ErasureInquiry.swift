@@ -23,6 +23,7 @@ struct ErasureInquiry: Sendable {
         else { throw .refused(.onlyOwnerErases) }
         terms.time = time.milliseconds
         terms.isLogged = dataset.keySensitivity >= .personal || !dataset.personalFields.isEmpty
+        if catalogue.level.knowsLoads { terms.digestDays = Limits.erasedKeyMilliseconds / 86_400_000 }
         if dataset.keepsChanges {
             let deciding: FieldMask = ChangeFilter.decidingFields(of: dataset, in: catalogue)
             terms.changeDays = Limits.changeMilliseconds / 86_400_000

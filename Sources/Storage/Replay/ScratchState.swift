@@ -15,6 +15,8 @@ package final class ScratchState {
 
     /// For reading only.
     package let store: StateStore
+    /// Whether the entries that apply a load have the outcome `loaded`.
+    package var reportsLoads: Bool = false
     private let folder: TemporaryFolder
     private let space: ScratchSpace
     private var staged: (operations: Int, bytes: Int) = (0, 0)
@@ -98,7 +100,9 @@ package final class ScratchState {
                 staged.operations += entry.kind == .command ? max(1, Command.operations(entry.payload)) : 1
                 staged.bytes += entry.weight
             }
-            let outcomes: [CommandOutcome?] = try storing { () throws(StoreError) in try store.stage(portion) }
+            let outcomes: [CommandOutcome?] = try storing { () throws(StoreError) in
+                try reportsLoads ? store.stageReportingLoads(portion) : store.stage(portion)
+            }
             for (entry, outcome) in zip(portion, outcomes) { observe(entry, outcome) }
             let operations: Int = staged.operations + store.stagedIndexEntries
             if operations >= Self.transactionOperations || staged.bytes >= Self.transactionBytes { try commit() }
@@ -175,6 +179,17 @@ package final class ScratchState {
             try commit()
         }
         return count
+    }
+
+    /// Finishes the committed loads of a dataset, as a cluster with this state would. No entry of the log can follow.
+    package func finishLoads(of code: String) throws(ReplayError) {
+        guard let dataset = try catalogue().dataset(code: code)?.id else { return }
+        while let entry = try storing({ () throws(StoreError) in
+            try store.withReadView { view throws(StoreError) in try view.nextEntry(toFinishLoadsOf: dataset) }
+        }) {
+            try stage([entry]) { _, _ in }
+            try commit()
+        }
     }
 
     /// Shows readers what was staged.

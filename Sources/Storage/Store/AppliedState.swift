@@ -11,13 +11,19 @@ package struct AppliedState: Equatable, Sendable {
     package var policyIndex = LogIndex(0)
     /// The index of the membership in force as applied.
     package var membershipIndex = LogIndex(0)
+    /// Has the `loadBit` of each dataset with a load that needs steps. So readers of the others look nothing up.
+    package internal(set) var loadBits: UInt64 = 0
+
+    /// The bit of a dataset in `loadBits`. Several datasets share one.
+    @inline(__always)
+    package static func loadBit(of dataset: DatasetID) -> UInt64 { 1 &<< UInt64(dataset.rawValue & 63) }
 
     static let key = Array("applied".utf8)
     static let membershipKey = Array("membership".utf8)
     /// Bytes of the value without a checksum.
     static let encodedBytes = 41
 
-    // Layout: format u8 (1), index u64, term u64, time i64, policy index u64, membership index u64.
+    // Layout: format u8 (1), index u64, term u64, time i64, policy index u64, membership index u64 · load bits u64, unless they are 0.
 
     func encoded() -> [UInt8] {
         var out = ByteWriter(capacity: Self.encodedBytes)
@@ -27,6 +33,7 @@ package struct AppliedState: Equatable, Sendable {
         out.write(time.milliseconds)
         out.write(policyIndex.rawValue)
         out.write(membershipIndex.rawValue)
+        if loadBits != 0 { out.write(loadBits) }
         return out.bytes
     }
 
@@ -40,6 +47,7 @@ package struct AppliedState: Equatable, Sendable {
         time = LogTime(milliseconds: try reader.readInt64())
         policyIndex = LogIndex(try reader.readUInt64())
         membershipIndex = LogIndex(try reader.readUInt64())
+        if reader.remaining >= 8 { loadBits = try reader.readUInt64() }
     }
 
     /// As of the transaction; of an empty store, zero.

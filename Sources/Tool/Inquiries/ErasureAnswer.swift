@@ -109,6 +109,10 @@ package struct ErasureAnswer {
             "Other records about the same person, in this dataset or in others, are not erased.",
             "The days hold while the servers run with today's settings. A stopped or removed server keeps its files.",
         ]
+        if let days = terms.digestDays {
+            notes.append(
+                "A keyed digest of the key is kept for \(days) days, so that no import brings the record back.")
+        }
         if has(.backups) {
             notes += [
                 "The days assume a daily backup, kept for at most \(terms.backupDays) days. Kho cannot check this.",

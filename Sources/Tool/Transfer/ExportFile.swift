@@ -38,6 +38,8 @@ package struct ExportFile: ~Copyable {
     package private(set) var token: [UInt8]
     /// Records in the file, those of earlier runs included.
     package private(set) var records: Int
+    /// Tells the state of the dataset when the file was begun; empty if that is not known.
+    package var stamp: String = ""
     private var savedAt = MonotonicTime.now()
     /// A write failed, so the file may end with a part of `pending`.
     private var isTorn = false
@@ -77,7 +79,9 @@ package struct ExportFile: ~Copyable {
             count >= 0, let token = Hex.decode(state["token"]?.string ?? "")
         else { throw .badData("\(statePath(for: path)) is not the progress file of an export", remedy: "repeat the command without --resume") }
         let file = try OutputFile(resuming: path, at: Int(length), inPlace: state["schema"]?.string == inPlaceSchema)
-        return ExportFile(file, query, bytes: Int(length), records: Int(count), lastKey: key, token: token)
+        var resumed = ExportFile(file, query, bytes: Int(length), records: Int(count), lastKey: key, token: token)
+        resumed.stamp = state["stamp"]?.string ?? ""
+        return resumed
     }
 
     /// Whether a state was saved, from which `--resume` continues.
@@ -162,7 +166,7 @@ package struct ExportFile: ~Copyable {
             "schema": .string(file.way == .inPlace ? Self.inPlaceSchema : Self.schema),
             "dataset": .string(query.dataset), "format": .string(query.format), "where": .string(query.filter),
             "fields": .string(query.fields), "last_key": .string(Hex.encode(lastKey)), "bytes": .int(Int64(bytes)), "records": .int(Int64(records)),
-            "token": .string(Hex.encode(token)),
+            "token": .string(Hex.encode(token)), "stamp": .string(stamp),
         ]
         // An export does not depend on its state, whose folder may not be writable.
         let text = Array((JSONWriter.indented(document) + "\n").utf8)

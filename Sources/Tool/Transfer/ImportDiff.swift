@@ -35,7 +35,7 @@ package final class ImportDiff {
     package func finish(_ summary: ImportSummary, _ mirror: MirrorPlan?) -> Report? {
         var plan = summary.plan
         let conflicts = plan.count(.conflict, .gone)
-        for surplus in summary.progress.rejected + conflicts == 0 ? mirror?.surplus ?? [] : [] {
+        for surplus in summary.hasUnreadableKey ? [] : mirror?.surplus ?? [] {
             plan.add(surplus.change(in: dataset.id))
             take([surplus.change(in: dataset.id)])
         }

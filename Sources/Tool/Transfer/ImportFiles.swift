@@ -1,37 +1,27 @@
 import Console
 import Core
+import Dispatch
 import Glibc
 import Imports
 import Inference
+import KhoClient
+import Localization
+import Synchronization
 
-/// The files that an import writes beside its own: the rejects, and how far it is. The rejects first: what the state
-/// calls settled must be in their file.
+/// The journal of `kho import`: it writes the list of rejects, and tells what an interrupted import has done.
 ///
 /// The list begins with the first reject, as `FILE.kho-part`. It gets its name when the import ends, also with an
 /// error, unless the list itself could not be written.
 package final class ImportFiles: ImportJournal {
-    /// Why the list could not be written. Nothing is saved after that.
+    /// Why the list could not be written.
     package private(set) var failure: CommandError?
-    /// As of the last `save`, even if that failed.
-    package let indexes: ImportIndexes = ImportIndexes()
-    private var state: ImportState
-    private let statePath: String?
     private let rejectsPath: String?
+    private let watch: ImportWatch
     private var list: OutputFile?
-    private var listBytes = 0
 
-    /// - Parameter state: a new one, or that of an interrupted import, whose list is continued if it is still there.
-    package init(_ state: ImportState, at statePath: String?, rejects path: String?) throws(CommandError) {
-        (self.state, self.statePath, rejectsPath) = (state, statePath, path)
-        indexes.note(state.progress)
-        guard let path, state.rejectsBytes > 0 else { return }
-        // An import that was killed has left the part.
-        let begun = [OutputFile.part(of: path), path].first {
-            Paths.hasContents($0, bytes: state.rejectsBytes) && !Self.isOtherFile($0)
-        }
-        guard let begun else { return }
-        list = try OutputFile(resuming: path, at: state.rejectsBytes, inPlace: begun == path)
-        listBytes = state.rejectsBytes
+    package init(rejects path: String?, _ watch: ImportWatch) {
+        rejectsPath = path
+        self.watch = watch
     }
 
     /// Whether the file holds something other than a list of rejects.
@@ -39,38 +29,70 @@ package final class ImportFiles: ImportJournal {
         Paths.hasContents(path) && !ProtectedFiles.start(of: path).starts(with: RejectsFile.header)
     }
 
-    /// Appends rejects to the list.
+    /// Appends rejects to the list. The error only stops the importer; `failure` has the cause.
     package func write(_ rejects: [Reject]) throws(FileError) {
-        try withList { path throws(CommandError) in
-            let bytes = (list == nil ? RejectsFile.header : []) + RejectsFile.lines(rejects)
-            if list == nil { list = try OutputFile(path) }
-            try list?.write(bytes)
-            listBytes += bytes.count
-        }
-    }
-
-    /// Syncs the list, and then saves the state.
-    package func save(_ progress: ImportProgress, isLast: Bool) throws(FileError) {
-        indexes.note(progress)
-        try withList { path throws(CommandError) in
-            guard let list, isLast || listBytes != state.rejectsBytes else { return }
-            guard isLast else { return try list.sync() }
-            if Self.isOtherFile(path) { try list.finishKeepingEarlier() } else { try list.finish() }
-        }
-        // A temporary file without a name ends with the process.
-        guard let statePath, isLast || list?.way != .spool else { return }
-        state.progress = progress
-        state.rejectsBytes = listBytes
-        // An import does not depend on its state, for which there may be no space.
-        if (try? state.save(statePath)) != nil { list?.keepsPart = true }
-    }
-
-    /// Does nothing without `--rejects`. The error only stops the importer; `failure` has the cause.
-    private func withList(_ body: (_ path: String) throws(CommandError) -> Void) throws(FileError) {
         guard let rejectsPath else { return }
-        if failure == nil {
-            do throws(CommandError) { return try body(rejectsPath) } catch { failure = error }
+        do throws(CommandError) {
+            if let failure { throw failure }
+            let bytes = (list == nil ? RejectsFile.header : []) + RejectsFile.lines(rejects)
+            if list == nil { list = try OutputFile(rejectsPath) }
+            try list?.write(bytes)
+        } catch {
+            failure = error
+            throw FileError(operation: "write", path: rejectsPath, code: ECANCELED)
         }
-        throw FileError(operation: "write", path: rejectsPath, code: ECANCELED)
+    }
+
+    package func note(_ progress: ImportProgress) { watch.known.withLock { $0 = progress } }
+
+    /// Gives the list its name.
+    package func finish() throws(CommandError) {
+        guard let list, let rejectsPath, failure == nil else { return }
+        if Self.isOtherFile(rejectsPath) { try list.finishKeepingEarlier() } else { try list.finish() }
+    }
+}
+
+/// What an import has done so far, for its error or for Ctrl-C.
+package final class ImportWatch: Sendable {
+    fileprivate let known: Mutex<ImportProgress> = .init(ImportProgress())
+    private let dataset: String
+
+    /// - Parameter dataset: its code.
+    package init(dataset: String) { self.dataset = dataset }
+
+    package var effect: ImportProgress.Effect { known.withLock { $0.effect } }
+
+    /// - Parameter isComplete: no batch is in flight or has an unknown outcome.
+    package func sentences(isComplete: Bool) -> [Message] {
+        let progress = known.withLock { $0 }
+        let load = "\(progress.load?.rawValue ?? 0)"
+        let way: Message = "kho dataset outcome \(dataset) \(load) shows its outcome"
+        switch progress.effect {
+        case .none: return ["nothing was written"]
+        case .unknown: return ["load \(load) is written wholly or not at all", way]
+        case .committed: return ["load \(load) is committed, and the cluster finishes it by itself", way]
+        case .batches:
+            let kept: Message = "the records written so far are kept"
+            guard let first = progress.firstIndex else { return [kept] }
+            if isComplete { return [kept, "the import wrote from log index \(first) through \(progress.index)"] }
+            return [kept, "the import began to write at log index \(first); kho archive writes lists its last write"]
+        }
+    }
+
+    /// Has Ctrl-C and its like abort the load and tell what is written, before they end the process.
+    package func tellOnSignal(aborting id: DatasetID, by client: KhoClient) {
+        _ = Interruption(ignoresWriteSignals: false) { [self] in
+            let progress = known.withLock { $0 }
+            if progress.effect == .none, let load = progress.load {
+                let done = DispatchSemaphore(value: 0)
+                Task {
+                    try? await client.abortLoad(load, of: id, deadline: .seconds(1))
+                    done.signal()
+                }
+                _ = done.wait(timeout: .now() + .seconds(1))
+            }
+            // The import may have committed first.
+            for sentence in sentences(isComplete: false) { StandardStreams.note(sentence) }
+        }
     }
 }

@@ -11,9 +11,6 @@ import Tabular
 package struct Mirroring {
     /// The records to remove.
     package let plan: MirrorPlan
-    private let dataset: DatasetDescription
-    private let client: KhoClient
-    private let timeout: Duration
 
     private static let shownMax = 10
 
@@ -24,13 +21,12 @@ package struct Mirroring {
     )
         async throws
     {
-        (self.dataset, self.client, self.timeout) = (dataset, client, timeout)
         if let omission = input.records.omission {
             var error = CommandError(omission, file: file)
             error.details.append("--mirror would remove the records that are not read; nothing was written")
             throw error
         }
-        // After a reject nothing is removed, and the import tells its cause.
+        // Nothing is removed then, and the import tells its cause.
         guard !input.lacksKeys else {
             plan = MirrorPlan()
             return
@@ -74,22 +70,16 @@ package struct Mirroring {
     /// The keys that the file does not have.
     package var keys: Document { plan.keys }
 
-    /// Removes the surplus records, unless some of the file were rejected. Returns how many were removed.
-    package func finish(_ summary: inout ImportSummary, isDryRun: Bool) async throws -> Int? {
+    /// Tells why records stay. Returns how many were removed; nil for a dry run.
+    package func finish(_ summary: ImportSummary, isDryRun: Bool) -> Int? {
         guard !isDryRun else { return nil }
-        guard summary.progress.rejected == 0 else {
-            StandardStreams.note("no record was removed, since some of the file were rejected")
-            return 0
+        if summary.removed == nil {
+            StandardStreams.note("no record was removed, since a rejected row has no readable key")
         }
-        do throws(KhoError) {
-            let removed = try await plan.remove(
-                from: dataset, by: client, timeout: timeout, after: summary.removed,
-                wrote: { summary.progress.noteWrite(at: $0) })
-            if removed < plan.surplus.count {
-                StandardStreams.note(
-                    "\(HumanText.grouped(plan.surplus.count - removed)) records stay, since they changed meanwhile")
-            }
-            return removed
-        } catch { throw CommandError(error) }
+        if !summary.spared.isEmpty {
+            StandardStreams.note(
+                "\(HumanText.grouped(summary.spared.count)) records stay, since they changed meanwhile")
+        }
+        return summary.removed ?? 0
     }
 }

@@ -10,20 +10,21 @@ import Tabular
 extension OpenedFile {
     /// Opens the file that `kho import` was given; `-` is the standard input.
     package static func at(
-        _ path: String, _ state: ImportState, _ dataset: DatasetDescription, _ client: KhoClient, needsKeys: Bool
+        _ path: String, _ hints: ReadingHints, isWhole: Bool, _ dataset: DatasetDescription, _ client: KhoClient,
+        needsKeys: Bool
     ) async throws(CommandError) -> OpenedFile {
         do throws(FileRefusal) {
-            if path == "-", state.options.isExact {
-                guard let format = state.options.format else { throw .formatUnknown(path) }
+            if path == "-", hints.isExact {
+                guard let format = hints.format else { throw .formatUnknown(path) }
                 let text = TextBlocks(stream: STDIN_FILENO, name: "standard input")
-                return try OpenedFile(exact: text, format, state.options, for: dataset, isWhole: state.isWhole)
+                return try OpenedFile(exact: text, format, hints, for: dataset, isWhole: isWhole)
             }
             return try await OpenedFile(
-                try file(path), state.options, for: dataset, isWhole: state.isWhole, needsKeys: needsKeys
+                try file(path), hints, for: dataset, isWhole: isWhole, needsKeys: needsKeys
             ) {
                 try? await client.describe(code: $0)
             } codeDigits: {
-                state.progress.line > 0 ? CodeDigits() : await CodeDigits(of: dataset, by: client)
+                await CodeDigits(of: dataset, by: client)
             }
         } catch {
             await client.report(error.unknownField.map(MissingRight.init(field:)), in: dataset.code)
@@ -108,7 +109,7 @@ extension OpenedFile {
         return try InputFile(copying: stream, name: name) { _ in
             guard !isTold, MonotonicTime.now().milliseconds(since: begun) > 10_000 else { return }
             isTold = true
-            StandardStreams.note("\(name) is read to its end before anything is written (--exact writes at once)")
+            StandardStreams.note("\(name) is read to its end before anything is sent (--exact sends at once)")
         }
     }
 }

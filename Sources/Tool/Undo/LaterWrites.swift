@@ -18,16 +18,17 @@ package struct LaterWrites {
             do throws(ReplayError) {
                 try cluster.forEachEntry(after: max(index, period.start.index), through: period.end.index) { entry in
                     for operation in entry.write?.operations ?? [] where operation.dataset == dataset {
-                        if operation.kind == .delete {
-                            deleted.insert(operation.key)
-                        } else {
-                            changed.insert(operation.key)
-                        }
+                        add(operation)
                     }
                 }
             } catch {
                 guard passesFaults else { throw error }
             }
         }
+    }
+
+    /// Counts one more write.
+    package mutating func add(_ operation: WriteOperation) {
+        if operation.kind == .delete { deleted.insert(operation.key) } else { changed.insert(operation.key) }
     }
 }

@@ -1,6 +1,7 @@
 import Core
 import Records
 import Replay
+import Store
 
 /// What happened to the records that a period wrote. Owned by one task; its methods block, and throw `ReplayError` or
 /// the spool's `FileError`.
@@ -36,6 +37,9 @@ final class RecordHistory {
     private let request: UndoRequest
 
     /// Replays to the beginning of the period, or as near to it as the archive goes.
+    /// Whether the entries so far have the commit of the request's load.
+    private var isCommitted: Bool = false
+
     init(_ request: UndoRequest, of dataset: LiveDataset, in cluster: ArchivedCluster, scratch: String) throws {
         (self.request, self.dataset) = (request, dataset)
         let base: LogIndex = try request.period.base(in: cluster)
@@ -51,16 +55,22 @@ final class RecordHistory {
         var written: Set<[UInt8]> = []
         var span: ClosedRange<LogIndex>?
         try writes.replay.cluster.forEachEntry(after: writes.replay.position.index, through: end) { entry in
-            guard request.period.contains(entry.point) else { return }
+            // Its rows come after what others wrote while it was staged.
+            if let load = request.load, !isCommitted { isCommitted = entry.commits(load) }
+            guard request.period.contains(entry.point), request.load == nil || isCommitted else { return }
             span = (span?.lowerBound ?? entry.index)...entry.index
             for operation in entry.write?.operations ?? [] where operation.dataset == id {
                 written.insert(operation.key)
             }
         }
         if let span {
+            try writes.advance(through: span.lowerBound.previous) { _ in }
+            // A load may have staged its rows before the period.
+            try writes.replay.read { view throws(StoreError) in
+                try view.forEachStagedRow(of: id) { written.insert($0.key) }
+            }
             // In key order, the state and the spool are read from front to back.
             let keys: [[UInt8]] = written.sorted { $0.lexicographicallyPrecedes($1) }
-            try writes.advance(through: span.lowerBound.previous) { _ in }
             let before: ReplayedRecords = .init(of: id, in: writes)
             for key in keys where traces[key] == nil {
                 traces[key] = Trace(before: try before.bytes(of: key).map(spool.append))
@@ -82,8 +92,12 @@ final class RecordHistory {
 
     private func note(_ write: AppliedWrite) {
         let isInPeriod: Bool = request.period.contains(write.point)
-        let isUndone: Bool = isInPeriod && write.principal == request.writer ?? write.principal
-        if isUndone { runs.add(write) } else if isInPeriod { otherWriters.insert(write.principal) }
+        let isUndone: Bool =
+            isInPeriod && write.principal == request.writer ?? write.principal
+            && (request.load == nil || write.load == request.load)
+        if !write.operations.isEmpty {
+            if isUndone { runs.add(write) } else if isInPeriod { otherWriters.insert(write.principal) }
+        }
         if !isUndone, !runs.all.isEmpty, write.omitsRows ?? mayBeImport(write) { confirmations.add(write) }
         for operation in write.operations {
             if operation.isErasure, let trace = traces[operation.key] {

@@ -7,6 +7,7 @@ import KhoClient
 import Localization
 import Recovery
 import Replay
+import Store
 
 /// Which writes to undo.
 package struct UndoRequest: Sendable {
@@ -15,6 +16,8 @@ package struct UndoRequest: Sendable {
     let writer: String?
     /// Whether the writes of several principals may be undone together.
     package var takesAllWriters: Bool = false
+    /// Only the writes of this load are undone. The period begins with its number.
+    package var load: LogIndex?
     /// How long to wait for an archive that is behind the cluster.
     let patience: Duration
     /// Whether to go on with an archive that does not reach the cluster's state, and so may be of another history.
@@ -150,6 +153,14 @@ package struct UndoPreparation {
                 "dataset \(code) was deleted since, and an undo cannot fill the new one",
                 remedy: "kho node extract with --at, then kho import --exact")
         }
+        let running = try? history.writes.replay.read { view throws(StoreError) in try view.runningLoads() }
+        if let load = running?.first(where: { load in history.runs.all.contains { $0.load == load.number } }) {
+            var error: CommandError = .checkFailed(
+                "load \(load.number.description) is still being applied; nothing was written",
+                remedy: "repeat the command")
+            error.status = .tryAgain
+            throw error
+        }
         let writers: [String] = history.runs.principals
         guard writers.count <= 1 || request.takesAllWriters else {
             throw .usage(
@@ -157,6 +168,9 @@ package struct UndoPreparation {
                 remedy: "--by with the principal whose writes are wrong, or --all-writers")
         }
         guard writers.isEmpty else { return }
+        if let load = request.load {
+            throw .checkFailed("no load \(load.description) has changed a record of \(code)", remedy: listWrites)
+        }
         guard let writer = request.writer, !history.otherWriters.isEmpty else {
             throw .checkFailed("nothing was written to \(code) in this period", remedy: listWrites)
         }

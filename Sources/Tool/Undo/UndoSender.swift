@@ -48,6 +48,7 @@ package final class UndoSender: RecordSource, ImportJournal {
                 done: Int = deletes ? 0 : plan.changes - steps.count
             var options: ImportOptions = .init()
             options.timeout = timeout
+            options.isLoad = false
             options.plannedWrite = { [id = plan.dataset.id, known = plan.erasuresKnownThrough] record in
                 steps[record.line - 1].operation(in: id, record.values, noErasureAfter: known)
             }
@@ -56,9 +57,13 @@ package final class UndoSender: RecordSource, ImportJournal {
             }
             let summary: ImportSummary
             do throws(ImportFailure) { summary = try await importer.run() } catch { throw failure(error) }
-            if deletes { outcome.deleted = summary.writtenNow } else { outcome.restored += summary.writtenNow }
+            if deletes {
+                outcome.deleted = summary.progress.written
+            } else {
+                outcome.restored += summary.progress.written
+            }
             // One real duplicate fails the importer's last batch, and with it the records that only exchange values.
-            if summary.duplicates > 1, summary.writtenNow > 0, sender.rejects.count <= Limits.batchOperations,
+            if summary.duplicates > 1, summary.progress.written > 0, sender.rejects.count <= Limits.batchOperations,
                 passes.count < passesMax
             {
                 let keys: Set<[UInt8]> = Set(sender.rejects.map(\.key))
@@ -107,5 +112,5 @@ package final class UndoSender: RecordSource, ImportJournal {
     }
 
     /// Saves nothing: a repeated undo finds in the archive what is done.
-    package func save(_ progress: ImportProgress, isLast: Bool) {}
+    package func note(_ progress: ImportProgress) {}
 }

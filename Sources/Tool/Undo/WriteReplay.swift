@@ -13,6 +13,8 @@ struct AppliedWrite {
     let operations: [WriteOperation]
     /// See `WriteCommand.omitsRows`. Nil at a level that does not note it.
     var omitsRows: Bool?
+    /// The number of its load, if it is the commit or a step of one. It may then have no operations.
+    var load: LogIndex?
 }
 
 /// A replay that reports the writes to the dataset of one code. Owned by one task; its methods block.
@@ -31,6 +33,7 @@ final class WriteReplay {
         self.code = code
         replay = try ArchiveReplay(cluster, toward: base, in: scratch)
         try replay.advance(through: base)
+        replay.state.reportsLoads = true
         try readCatalogue()
     }
 
@@ -53,8 +56,18 @@ final class WriteReplay {
         for stop in stops + [end] {
             let dataset: DatasetID? = catalogue.dataset(code: code)?.id
             try replay.advance(through: stop) { entry, outcome in
+                if case .loaded(let rows)? = outcome, rows.dataset == dataset {
+                    return observe(
+                        AppliedWrite(
+                            point: entry.point, principal: catalogue.path(of: rows.principal),
+                            session: SessionID(rows.load.rawValue), operations: rows.operations,
+                            omitsRows: rows.omitsRows,
+                            load: rows.load))
+                }
                 // A retry is answered with the index of its first application.
-                guard outcome == .written(entry.index), let write = entry.write else { return }
+                guard outcome == .written(entry.index), let write = entry.write, write.mark?.isStaged != true else {
+                    return
+                }
                 let operations: [WriteOperation] = write.operations.filter { $0.dataset == dataset }
                 guard !operations.isEmpty else { return }
                 let principal: String = catalogue.path(of: write.principal)
@@ -76,7 +89,15 @@ final class WriteReplay {
 }
 
 extension LogEntry {
-    /// The entry's write, whether or not it took effect.
+    /// Whether it asks for the commit of this load.
+    func commits(_ number: LogIndex) -> Bool {
+        switch kind == .command ? try? Command(decoding: payload) : nil {
+        case .load(let load), .byToken(_, .load(let load)): load.load == number && load.action.isCommit
+        default: false
+        }
+    }
+
+    /// The entry's write, whether or not it took effect. It may only stage its rows.
     var write: WriteCommand? {
         switch kind == .command ? try? Command(decoding: payload) : nil {
         case .write(let write), .byToken(_, .write(let write)): write

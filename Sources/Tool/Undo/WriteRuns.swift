@@ -12,6 +12,8 @@ struct WriteRuns {
         var puts: Int = 0, updates: Int = 0, deletions: Int = 0, erasures: Int = 0
         /// Whether it is an import that has left out unchanged rows.
         var omitsRows: Bool = false
+        /// The number of its load, if it is one.
+        var load: LogIndex?
     }
 
     private struct Writer: Hashable {
@@ -34,11 +36,12 @@ struct WriteRuns {
         let writer: Writer = .init(principal: write.principal, session: write.session)
         var offset: Int = all.count
         if let known = latest[writer],
-            write.point.time.milliseconds - all[known].last.time.milliseconds <= Self.pauseMilliseconds
+            write.load != nil
+                || write.point.time.milliseconds - all[known].last.time.milliseconds <= Self.pauseMilliseconds
         {
             offset = known
         } else {
-            all.append(Run(principal: write.principal, first: write.point, last: write.point))
+            all.append(Run(principal: write.principal, first: write.point, last: write.point, load: write.load))
             latest[writer] = offset
         }
         all[offset].last = write.point

@@ -42,7 +42,7 @@ package struct WriteSearch {
                 let base: LogIndex = period.begins(by: part.start) ? part.start.index : try period.base(in: cluster)
                 let end: LogIndex = period.isOver(at: part.end) ? try cluster.index(at: period.until) : part.end.index
                 let writes: WriteReplay = try WriteReplay(cluster, dataset: code, base: base, in: scratch)
-                try writes.advance(through: end) { runs.add($0) }
+                try writes.advance(through: end) { if !$0.operations.isEmpty { runs.add($0) } }
                 writes.replay.warnOfFaults()
                 (isKnown, codes) = (isKnown || !writes.versions.isEmpty, writes.catalogue.datasets.map(\.code))
             }
@@ -83,7 +83,7 @@ package struct WriteSearch {
             "firstIndex": .int(Int64(run.first.index.rawValue)), "lastIndex": .int(Int64(run.last.index.rawValue)),
             "principal": .string(run.principal), "puts": .int(Int64(run.puts)),
             "updates": .int(Int64(run.updates)), "deletions": .int(Int64(run.deletions)),
-            "erasures": .int(Int64(run.erasures)),
+            "erasures": .int(Int64(run.erasures)), "load": run.load.map { .int(Int64($0.rawValue)) } ?? .null,
         ]
     }
 
@@ -92,7 +92,7 @@ package struct WriteSearch {
             .init("FIRST TIME", "firstTime"), .init("LAST TIME", "lastTime"), .init("FIRST INDEX", "firstIndex"),
             .init("LAST INDEX", "lastIndex"), .init("PRINCIPAL", "principal"), .init("PUTS", "puts", .count),
             .init("UPDATES", "updates", .count), .init("DELETIONS", "deletions", .count),
-            .init("ERASURES", "erasures", .count),
+            .init("ERASURES", "erasures", .count), .init("LOAD", "load"),
         ]
     }
 }

@@ -26,7 +26,7 @@ extension Advice {
             given: "--format csv", ["--exact": "A  An"]
         ).quoted,
         read(
-            "f is read to its end before anything is written (--exact writes at once)", "ma,so\nA,5\n",
+            "f is read to its end before anything is sent (--exact sends at once)", "ma,so\nA,5\n",
             given: "--format csv", ["--exact": "A 5"]
         ).quoted,
         infer("no header was found", "A0,2025\nA1,5\nA2,7\n", ["--header <1>": "A1 5; A2 7"]),

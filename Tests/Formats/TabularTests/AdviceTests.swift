@@ -15,7 +15,7 @@ import Testing
     ]
     /// Options that need a cluster, each with a file of ProcessTests that follows it.
     private static let withCluster: [String: String] = [
-        "resume": "TransferTests", "rejects": "TransferTests", "keep-changes": "InterruptedImportTests",
+        "resume": "TransferTests", "rejects": "TransferTests", "readmit": "InterruptedImportTests",
         "whole": "PartialImportTests", "mirror": "PartialImportTests", "remove-at-most": "PartialImportTests",
         "diff": "../HTTP/StewardPagesTests/EditingTests", "overwrite": "../HTTP/StewardPagesTests/EditingTests",
     ]
@@ -70,7 +70,7 @@ import Testing
                 && !Self.unrelated.contains(where: literal.pieces[0].hasPrefix)
         }
         #expect(texts.count > 60)
-        #expect(all.count - texts.count == 34, "follow the new advice in a test with a cluster, then count it here")
+        #expect(all.count - texts.count == 24, "follow the new advice in a test with a cluster, then count it here")
         // A text that the sources have twice needs two cases.
         for text in texts {
             let needed: Int = texts.count { $0.pieces == text.pieces }

@@ -12,7 +12,7 @@ import Testing
         hints.digits.columns[name] = 5
         let file = InputFile(Array("Mã số;Tên\n7687;a\n07687;b\n".utf8), name: "f")
         let surveyed = try SurveyedFile(file, names: SmallFile.names, hints)
-        #expect(surveyed.keys.contains("07687".utf8) && !surveyed.keys.contains("7687".utf8))
+        #expect(surveyed.keys.contains(Array("07687".utf8)) && !surveyed.keys.contains(Array("7687".utf8)))
         #expect(SmallFile.read("Mã số;Tên\n7687;a\n07687;b\n") { $0 = hints } == "07687 1=a, !duplicateKey")
     }
 
@@ -23,7 +23,7 @@ import Testing
         var hints = ReadingHints()
         hints.ignored = ["Mã số"]
         let file = InputFile(Array("Mã số;ma_so;ten\n1;A1;a\n".utf8), name: "f")
-        #expect(try SurveyedFile(file, names: SmallFile.names, hints).keys.contains("A1".utf8))
+        #expect(try SurveyedFile(file, names: SmallFile.names, hints).keys.contains(Array("A1".utf8)))
     }
 
     /// What stands in a column that is left out refuses nothing.

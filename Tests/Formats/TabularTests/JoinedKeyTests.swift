@@ -46,7 +46,7 @@ import Testing
     func theNotationDoesNotChangeTheKey(_ file: String) throws {
         #expect(read(file, "Năm", "lao_dong", "von") == "2026~12500~1.500 3=12500 6=1.500")
         let keys = try surveyed(file, ["Năm", "lao_dong", "von"]).keys
-        #expect(keys.count == 1 && keys.contains("2026~12500~1.500".utf8))
+        #expect(keys.count == 1 && keys.contains(Array("2026~12500~1.500".utf8)))
     }
 
     @Test(arguments: [(["xa", "ten"], "07687~a~~-b"), (["ten", "xa"], "~~-a~07687")])
@@ -58,7 +58,7 @@ import Testing
         #expect(throws: FileRefusal.self) { try SurveyedFile(file, names: SmallFile.names, hints, codeDigits: digits) }
         hints.digits.columns["xa"] = 5
         let keys = try SurveyedFile(file, names: SmallFile.names, hints, codeDigits: digits).keys
-        #expect(keys.contains((columns[0] == "xa" ? "07687~a" : "a~07687").utf8))
+        #expect(keys.contains(Array((columns[0] == "xa" ? "07687~a" : "a~07687").utf8)))
         #expect(KeyDigits(of: [Array("10~2026".utf8)]).parts == [0, 0])
     }
 
@@ -93,8 +93,8 @@ import Testing
     }
 
     @Test func aMirrorKeepsWhatOnlyAGuessCallsNoRecord() throws {
-        #expect(try surveyed("Xã,Tên\n(1),(2)\n07,a\n", ["xa", "ten"]).keys.contains("(1)~(2)".utf8))
-        #expect(try surveyed("xa,ten,so\n07,\"a,1\n08,b\",2\n", ["xa", "so"]).keys.contains("07~1".utf8))
+        #expect(try surveyed("Xã,Tên\n(1),(2)\n07,a\n", ["xa", "ten"]).keys.contains(Array("(1)~(2)".utf8)))
+        #expect(try surveyed("xa,ten,so\n07,\"a,1\n08,b\",2\n", ["xa", "so"]).keys.contains(Array("07~1".utf8)))
         #expect(try surveyed("Xã,Tên\n(1),(2)\n", ["xa", "ten"]).keys.count == 0)
     }
 

@@ -23,7 +23,7 @@ import Testing
         var reading = Reading(columns: [Reading.Column("key", .key), Reading.Column("a", .field(field))])
         reading.columns[1].decimal = sign
         var repeated = KeyHashes()
-        for key in ["twice", "79"] { repeated.insert(key.utf8) }
+        for key in ["twice", "79"] { repeated.insert(Array(key.utf8)) }
         repeated.sort()
         let made = RowCheck(reading, schema: schema, joinedKey: nil, repeated: repeated)
         let check = try #require(made)

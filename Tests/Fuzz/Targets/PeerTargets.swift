@@ -81,6 +81,9 @@ private func expectTouched(_ bytes: [UInt8]) throws {
             }
         // What cannot be read ends whoever applies it, and is acknowledged to nobody.
         case .openSession?, nil: break
+        case let .load(load)?:
+            let touches = noted.touched.newest(load.dataset, bytes.span.bytes) == index
+            if case .verb(.commit) = load.action, !touches { throw FuzzFinding(what: "a commit does not touch its dataset") }
         case .mark?, .gaps?, .fence?, .shares?, .indexStep?, .indexHint?:
             if noted.touched.newest(DatasetID(1)) == index { throw FuzzFinding(what: "a mark or a step touches records") }
         case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?, .act?, .close?, .open?:

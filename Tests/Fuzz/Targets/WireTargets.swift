@@ -72,6 +72,8 @@ private func fuzzMessages(_ bytes: [UInt8]) throws {
         try expectStable(
             "\(opcode)", body, decode: { try $0.reading { reader throws(DecodingError) in try Write(opcode: opcode, from: &reader) } },
             encode: { write in written { write.encode(into: &$0) } })
+    case .load: try stable(LoadRequest.self, body)
+    case .loaded: try stable(LoadStatus.self, body)
     case .watch: try stable(Watch.self, body)
     case .adminRequest: try stable(AdminRequest.self, body)
     case .steward: try stable(StewardRequest.self, body)
@@ -123,7 +125,15 @@ private func wireSeeds() throws -> [[UInt8]] {
     compared.shownDigest = 7
     importable.importTerms = ImportTerms()
     importable.importTerms?.writable = [FieldID(1)]
-    return [
+    var staged = Write(batch: [plain, put], preamble: preamble, session: SessionID(4), sequence: 9)
+    staged.mark = ImportMark(load: LogIndex(5), order: 1, lines: [2, 3])
+    var (narrowed, loaded) = (Scan(preamble: preamble, selection: Selection()), LoadStatus(info: info, phase: .done))
+    (narrowed.moment, narrowed.exceptions) = (LogIndex(5), KeyExceptions(range: 1...9, hashes: [2, 3]))
+    loaded.rejects = [.init(line: 2, error: .erased)]
+    let verbs: [LoadVerb] = [.begin(readmitting: [[65]]), .commit(.init(sum: 9)), .status(firstReject: 1)]
+    let loads: [[UInt8]] = try [frame(staged), frame(narrowed), frame(loaded)]
+        + verbs.map { try frame(LoadRequest(preamble: preamble, load: LogIndex(5), verb: $0)) }
+    return loads + [
         try frame(Hello(client: "c", clientVersion: "1")), try frame(Bind(token: [1, 2])), try frame(Ping(number: 1)), try frame(OpenSession(handle: 1)),
         try frame(Get(preamble: preamble, key: [65])), try frame(MultiGet(preamble: preamble, keys: [[65], [66, 67]])),
         try frame(Write(put, preamble: preamble, session: SessionID(4), sequence: 5)),

@@ -1,3 +1,4 @@
+import Imports
 import KhoClient
 import Testing
 
@@ -5,14 +6,22 @@ import Testing
 
 @Suite struct StoppedUploadTests {
     @Test func whatIsWrittenIsCountedAndNeverDenied() {
-        #expect(Problem.stoppedUpload(.timedOut, written: 1_024).contains("at least 1024 records are written"))
-        #expect(Problem.stoppedUpload(.timedOut, written: 0).contains("some records may be written"))
+        func told(_ effect: ImportProgress.Effect, written: Int) -> String {
+            var progress = ImportProgress()
+            (progress.effect, progress.written) = (effect, written)
+            return Problem.stoppedUpload(.timedOut, progress)
+        }
+        #expect(told(.none, written: 1_024).contains("nothing was written"))
+        #expect(told(.committed, written: 1_024).contains("the whole file"))
+        #expect(told(.batches, written: 1_024).contains("at least 1024 records are written"))
+        #expect(told(.batches, written: 0).contains("some records may be written"))
+        #expect(told(.unknown, written: 1_024).contains("some records may be written"))
     }
 
     @Test func aChangedFieldIsNamed() {
         var error = WireError.catalogueChanged
         error.detail = "field ten was renamed"
-        #expect(Problem.stoppedUpload(.node(error), written: 1).hasPrefix(error.detail))
+        #expect(Problem.stoppedUpload(.node(error), ImportProgress()).hasPrefix(error.detail))
     }
 
     @Test(arguments: [ErrorCode.unavailable, .denied, .refused])

@@ -113,6 +113,7 @@ examples 'archive policy'
 examples 'archive lifecycle'
 examples delete
 examples 'dataset undo'
+examples 'dataset outcome' 2
 examples 'dataset delete'
 examples 'disclosure record-loss'
 examples audit

@@ -2,15 +2,14 @@
 # shellcheck shell=bash
 
 wrong_import=$(kho archive writes --dataset ho-kinh-doanh -o csv | tail -n 2 | sed -n 1p)
-IFS=, read -r _ _ first_index last_index _ <<<"$wrong_import"
+IFS=, read -r _ _ first_index _ <<<"$wrong_import"
 
 kho() {
     local word previous="" words=()
     for word; do
         case "$previous $word" in
         "--at 20") word=$((first_index - 1)) ;;
-        "--since 21") word=$first_index ;;
-        "--until 22") word=$last_index ;;
+        "--load 17") word=$(tr -dc 0-9 <<<"${wrong_import##*,}") ;;
         esac
         words+=("$word")
         previous=$word

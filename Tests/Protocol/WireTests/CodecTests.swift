@@ -9,7 +9,7 @@ import Testing
 @Suite struct CodecTests {
     static let files = [
         "connection", "read", "scan", "watch", "indexes", "write", "undo", "describe", "administration", "steward",
-        "error",
+        "error", "load",
     ]
 
     struct Vector {
@@ -109,6 +109,20 @@ import Testing
             }
             #expect(text.isEmpty, "\(vector.description)")
         }
+    }
+
+    @Test func aMarkAndAMomentFollowWhatReleasesRead() throws {
+        let batch = try #require(Self.vectors.first { $0.opcode == .batch })
+        var write = try Write(decoding: batch.body)
+        write.mark = ImportMark(load: LogIndex(9), order: 2, lines: write.operations.indices.map(UInt32.init))
+        #expect(encoded(write).starts(with: batch.body))
+        #expect(try Write(decoding: encoded(write)) == write)
+        let plain = try #require(Self.vectors.first { $0.opcode == .scan }).body
+        var scan = try Scan(decoding: plain)
+        (scan.moment, scan.exceptions) = (LogIndex(9), KeyExceptions(range: 1...8, hashes: [2, 5]))
+        #expect(try Scan(decoding: encoded(scan)) == scan)
+        let old = try encoded(scan).reading { reader throws(DecodingError) in try Scan(from: &reader, features: Feature.required) }
+        #expect(try old == Scan(decoding: plain))
     }
 
     @Test func aGraceFollowsTheTokenOfBind() throws {

@@ -84,6 +84,7 @@ enum Vectors {
         func read(_ folder: URL) throws -> [JSON] {
             try JSONDecoder().decode([JSON].self, from: Data(contentsOf: folder.appendingPathComponent("codec/\(name).json")))
         }
+        guard names(in: released.appendingPathComponent("codec")).contains("\(name).json") else { return try read(folder) }
         return try read(folder)
             + read(released).map { vector in
                 guard case var .object(members) = vector else { throw VectorError(what: "no object: \(vector)") }

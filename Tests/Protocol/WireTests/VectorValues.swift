@@ -205,6 +205,25 @@ func message(_ opcode: Opcode, _ v: JSON) throws -> any WireMessage {
         write.opcode = opcode
         write.describedAt = LogIndex(UInt64(try v.find("describedAt")?.number ?? 0))
         return write
+    case .load:
+        let verb: LoadVerb =
+            switch try v["verb"].text {
+            case "begin": .begin(readmitting: try v["readmit"].list.map { try $0.utf8 })
+            case "commit":
+                .commit(try .init(sum: UInt64(v["sum"].number), omitsRows: v["omitsRows"].truth, reliesOnDataset: v["reliesOnDataset"].truth))
+            case "abort": .abort
+            default: .status(firstReject: UInt32(try v["firstReject"].number))
+            }
+        return LoadRequest(preamble: try preamble(), load: LogIndex(UInt64(try v.find("load")?.number ?? 0)), verb: verb)
+    case .loaded:
+        guard let phase = LoadStatus.Phase(rawValue: UInt8(try v["phase"].number)) else { throw VectorError(what: "unknown phase") }
+        var status = LoadStatus(info: try info(), phase: phase)
+        status.firstIndex = LogIndex(UInt64(try v["firstIndex"].number))
+        status.lastIndex = LogIndex(UInt64(try v["lastIndex"].number))
+        (status.rows, status.applied) = (UInt64(try v["rows"].number), UInt64(try v["applied"].number))
+        status.rejected = UInt32(try v["rejected"].number)
+        status.rejects = try v["rejects"].list.map { try .init(line: UInt32($0["line"].number), error: WireError(vector: $0["error"])) }
+        return status
     case .written: return Written(info: try info(), index: LogIndex(UInt64(try v["index"].number)))
     case .describe: return Describe(preamble: try preamble(), code: try v["code"].text, after: DatasetID(UInt32(try v["after"].number)))
     case .description:
@@ -254,6 +273,8 @@ func decode(_ opcode: Opcode, _ body: [UInt8]) throws(DecodingError) -> any Wire
     case .counted: try Counted(decoding: body)
     case .put, .update, .delete, .batch: try body.reading { reader throws(DecodingError) in try Write(opcode: opcode, from: &reader) }
     case .written: try Written(decoding: body)
+    case .load: try LoadRequest(decoding: body)
+    case .loaded: try LoadStatus(decoding: body)
     case .describe: try Describe(decoding: body)
     case .description: try Description(decoding: body)
     case .adminRequest: try AdminRequest(decoding: body)

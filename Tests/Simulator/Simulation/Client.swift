@@ -71,6 +71,7 @@ extension World {
             let token = UInt64(number) << 32 | clients[number].sequence
             if dice.permille(60) { return wish(number, .command(.write(Workload.partnersWrite(token: token, seen: clients[number].lastWritten, &dice)))) }
         }
+        if let command = upgrade?.nextOfLoads(&dice) { return wish(number, .command(command)) }
         if settings.hasUpgrade, let command = UpgradeWorkload.next(work: indexWork(at: reached(at: clients[number].place)), &dice) {
             return wish(number, .command(command))
         }

@@ -57,6 +57,8 @@ extension World {
         package var rewritesOverElections = 0, overtakenRewrites = 0, abortedRewrites = 0, cutRewrites = 0
         /// Entries while the twins of indexes were built, and later ones; audited states with an unfinished twin.
         package var entriesOfUpgrades = 0, entriesAfterUpgrades = 0, statesOfUpgrades = 0
+        /// Entries after which a load was being applied, and audited states with an unfinished load.
+        package var entriesDuringLoads = 0, statesWithLoads = 0
 
         package init() {}
 
@@ -90,7 +92,8 @@ extension World {
             ("rewritesOverElections", \.rewritesOverElections), ("overtakenRewrites", \.overtakenRewrites),
             ("abortedRewrites", \.abortedRewrites), ("cutRewrites", \.cutRewrites),
             ("entriesOfUpgrades", \.entriesOfUpgrades), ("entriesAfterUpgrades", \.entriesAfterUpgrades),
-            ("statesOfUpgrades", \.statesOfUpgrades),
+            ("statesOfUpgrades", \.statesOfUpgrades), ("entriesDuringLoads", \.entriesDuringLoads),
+            ("statesWithLoads", \.statesWithLoads),
         ]
         /// Only real stores are looked at.
         private static let ofStores = ["looks", "shown", "withheld"]
@@ -106,7 +109,9 @@ extension World {
         /// Only worlds with an archive count these.
         static let ofArchives: [String] = ["replays", "replayedEntries", "replayedDigests"]
         /// Only worlds with an upgrade count these.
-        static let ofUpgrades: [String] = ["entriesOfUpgrades", "entriesAfterUpgrades", "statesOfUpgrades"]
+        static let ofUpgrades: [String] = [
+            "entriesOfUpgrades", "entriesAfterUpgrades", "statesOfUpgrades", "entriesDuringLoads", "statesWithLoads",
+        ]
         /// Only worlds with all features count these.
         static let ofEverything: [String] = [
             "newLimits", "changedLimits", "removedLimits", "approvedLimits", "chargedRecords",

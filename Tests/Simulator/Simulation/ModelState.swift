@@ -67,8 +67,8 @@ struct ModelState {
             return found(1, entry)
         case let .catalogue(command):
             guard founded > 0 else { return .rejected(Rejection(.unauthenticated)) }
-            // Only `UpgradeWorkload` has this dataset.
-            if command.change.document["code"] == "places" { return found(6, entry) }
+            // Only worlds with an upgrade have these datasets.
+            if ["places", "stock"].contains(command.change.document["code"]) { return found(6, entry) }
             return change(command.change, entry)
         case .level: return found(2, entry)
         case let .act(act, actor): return perform(act, by: actor, hasToken: false, entry, code: code)
@@ -79,7 +79,7 @@ struct ModelState {
         case let .indexStep(number, recordsMax):
             if recordsMax == 0, bulk.makeReady(number) { applied.policyIndex = entry.index }
             return .written(entry.index)
-        case .indexHint, .gaps, .fence, .shares, .close, .open: return .written(entry.index)
+        case .load, .indexHint, .gaps, .fence, .shares, .close, .open: return .written(entry.index)
         case let .catalogueChanges(changes, _):
             for change in changes { _ = self.change(change, entry) }
             return found(9, entry)
@@ -186,6 +186,7 @@ struct ModelState {
     private mutating func apply(_ write: WriteCommand, _ entry: LogEntry) -> CommandOutcome {
         guard knows(write.principal) else { return .rejected(Rejection(.unauthenticated)) }
         guard !write.operations.isEmpty else { return .rejected(Rejection(.invalid)) }
+        if write.operations[0].dataset == SimulatedLoads.dataset { return .written(entry.index) }
         // The load of each of these datasets is the last step of its foundation.
         if write.operations[0].dataset == UpgradeWorkload.dataset {
             founded = UpgradeWorkload.foundation.count

@@ -144,7 +144,8 @@ struct Record {
             var code: String?
             if case let .catalogueChanged(answer)? = outcome { code = answer["code"]?.string }
             let old = world.settings.hasStewards ? model : nil
-            let expected = model.apply(entry, code: code)
+            let modelled = model.apply(entry, code: code)
+            let expected = world.upgrade?.loads.outcomes[entry.index] ?? modelled
             if let old { world.count(entry, expected, from: old, to: model) }
             if before > .zero, entry.time.milliseconds - before.milliseconds >= Limits.logTimeStepMilliseconds { world.counts.timeSteps += 1 }
             if case let .rejected(rejection) = expected, rejection.reason == .sessionEnded { world.counts.endedSessions += 1 }

@@ -58,8 +58,8 @@ final class WatchedMachine: StateMachine, @unchecked Sendable {
             world.fail("\(node) applies \(last.index), which its disk does not have")
         }
         let outcomes = try machine.stage(entries)
-        for (entry, outcome) in zip(entries, outcomes) { world.record.applied(entry, outcome, by: node, world) }
         try world.upgrade?.apply(entries)
+        for (entry, outcome) in zip(entries, outcomes) { world.record.applied(entry, outcome, by: node, world) }
         world.counts.applied += entries.count
         if let last = entries.last { staged = LogPosition(index: last.index, term: last.term) }
         return outcomes

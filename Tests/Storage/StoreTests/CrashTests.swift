@@ -21,6 +21,12 @@ import Testing
         #expect(figures.atNewestLevel > 0)
     }
 
+    @Test func aStopDuringALoadLeavesItToBeFinished() {
+        let figures = StoreRig(seed: 1, cuts: 1, hasLoads: true).run(from: 30, stride: 97)
+        #expect(figures.violations.isEmpty, "\(figures.violations.prefix(5))")
+        #expect(figures.unfinishedLoads > 0, "\(figures.content)")
+    }
+
     @Test func aStopDuringARewriteLeavesOneGenerationAtItsLastCheckpoint() {
         let seed = TestSeed.value % 1_000_000
         let figures = StoreRig(seed: seed, cuts: 1, rewrites: true).run(from: 30 + Int(seed % 19), stride: 19)

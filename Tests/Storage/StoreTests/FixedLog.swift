@@ -269,7 +269,7 @@ struct FixedLog {
             switch outcome {
             case let .rejected(rejection)? where rejection.reason == .catalogue: break
             case .written?, .sessionOpened?, .rejected?: answers.update(outcome?.encoded() ?? [])
-            case .catalogueChanged?, nil: break
+            case .catalogueChanged?, .loaded?, nil: break
             }
         }
         return Digests(log: "\(log.finish())", state: "\(try store.digest())", answers: "\(answers.finish())")

@@ -40,7 +40,7 @@ import Testing
         }
     }
 
-    @Test(arguments: ["meta", "catalogue", "sessions", "records", "usage", "changes", "indexes"])
+    @Test(arguments: ["meta", "catalogue", "sessions", "records", "usage", "changes", "indexes", "loads"])
     func inTheNameOfADatabase(_ name: String) throws {
         let flipped = try FlippedWorld(at: .newest)
         // LMDB's description of a database begins with six zeros.

@@ -45,7 +45,24 @@ struct FlippedWorld {
                     principal: owner, session: session, sequence: sequence, policyIndex: LogIndex(0),
                     operations: operations))
         }
-        let entries: [LogEntry] = (writes + [.mark(Fixture.mark(3)), .openSession(owner)]).map { first.entry($0) }
+        var loading: [Command] = []
+        if level.knowsLoads {
+            try first.erase("f4")
+            let load = try TestLoad(first)
+            try load.stage([("f5", "Lan")])
+            let commit = LoadVerb.Commit(sum: first.store.applied.position.index.rawValue)
+            var erased = WriteCommand(
+                principal: owner, session: .none, sequence: 0, policyIndex: LogIndex(0),
+                operations: [try first.firm("f4", "Cúc")])
+            erased.mark = ImportMark()
+            loading = [
+                .write(erased),
+                .load(LoadCommand(.verb(.commit(commit)), of: load.number, in: try first.dataset("firms"), by: owner)),
+            ]
+        }
+        let entries: [LogEntry] = (writes + loading + [.mark(Fixture.mark(3)), .openSession(owner)]).map {
+            first.entry($0)
+        }
         // The copy has each row once in its file.
         let world: Fixture = try first.copyBySnapshot(), houses = try #require(first.catalogue.dataset(code: "houses"))
         func viewing(_ body: @escaping (borrowing ReadView) throws(StoreError) -> Any) -> Probe {

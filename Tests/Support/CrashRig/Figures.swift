@@ -14,6 +14,8 @@ package struct Figures: Sendable, CustomStringConvertible {
     package var tornTails = 0
     /// Images of a state with an index that is being built or cleared, with stored changes, and with marks.
     package var unfinishedIndexes = 0, withChanges = 0, withMarks = 0
+    /// Images of a state with a load that is staged or applied.
+    package var unfinishedLoads: Int = 0
     /// Images of a state at the newest level, and after a finished rewrite.
     package var atNewestLevel: Int = 0, rewritten: Int = 0
     /// Images of an archive that had every entry.
@@ -33,6 +35,7 @@ package struct Figures: Sendable, CustomStringConvertible {
         all.differing += share.differing
         all.tornTails += share.tornTails
         all.unfinishedIndexes += share.unfinishedIndexes
+        all.unfinishedLoads += share.unfinishedLoads
         all.withChanges += share.withChanges
         all.withMarks += share.withMarks
         all.atNewestLevel += share.atNewestLevel
@@ -45,7 +48,7 @@ package struct Figures: Sendable, CustomStringConvertible {
     /// What the images had in them.
     package var content: String {
         "unfinishedIndexes \(unfinishedIndexes), withChanges \(withChanges), withMarks \(withMarks), confirmedLines \(confirmedLines), "
-            + "atNewestLevel \(atNewestLevel), rewritten \(rewritten), archives \(archives)"
+            + "atNewestLevel \(atNewestLevel), rewritten \(rewritten), archives \(archives), unfinishedLoads \(unfinishedLoads)"
     }
 
     package var description: String {

@@ -126,6 +126,8 @@ struct Options {
             let (damage, images) = (StateDamageRig(seed: seed, hasIndexes: hasIndexes), isQuick ? 200 : 1_000)
             shares.append(Share(name: "damaged state" + suffix) { damage.run(images: images) { Judge.run($0) } })
         }
+        let loads = StoreRig(seed: seed, cuts: cuts, hasLoads: true)
+        shares.append(Share(name: "state with loads") { loads.run() })
         let disclosures = DisclosureRig(seed: seed, cuts: cuts)
         shares.append(Share(name: "disclosures") { disclosures.run() })
         shares.append(Share(name: "archive") { ArchiveRig.run(seed: seed) })

@@ -82,6 +82,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - Every dataset keeps the time of its last change.
     /// - Each node builds an index itself, and unique checks begin when it is ready.
     /// - A cluster that may have forgotten a withdrawal is closed.
+    /// - An import is a load, which takes effect as a whole and brings no erased record back (`knowsLoads` of Store).
     package static let eight = Level(rawValue: 8)
 
     /// The newest level that this build knows.

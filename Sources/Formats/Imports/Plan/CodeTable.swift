@@ -20,7 +20,9 @@ package struct CodeTable: Sendable {
             for name in Set(names.map { $0.lowercased() }) { named[name, default: []].append(code) }
         }
 
-        fileprivate func has(_ code: String) -> Bool { codes[code] != nil || coming?.contains(code.utf8) == true }
+        fileprivate func has(_ code: String) -> Bool {
+            codes[code] != nil || coming?.contains(Array(code.utf8)) == true
+        }
     }
 
     static let codesMax: Int = 100_000

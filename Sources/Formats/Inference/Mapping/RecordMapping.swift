@@ -48,6 +48,10 @@ package struct RecordMapping: Sendable {
     private var lines: [KeyDigest: UInt32] = [:]
     /// The fast check; nil if each row has to be mapped.
     var check: RowCheck?
+    /// Set by `map` to the key of a row that it rejects, if that is readable.
+    var rejectedKey: [UInt8]?
+    /// The fields that become null where an object of JSON lacks their member.
+    var filled: [FieldID] = []
 
     /// - Parameter requiresAll: a record without a value for a required field is rejected here; otherwise the file may
     ///   speak of some fields only.
@@ -133,7 +137,11 @@ package struct RecordMapping: Sendable {
             draft.reject(names.keyName, .duplicateKey, message)
         }
         // A line that is not taken does not keep a later one with its key from being taken.
-        guard draft.rejects.isEmpty, let key = draft.key else { return .rejected(draft.rejects) }
+        guard draft.rejects.isEmpty, let key = draft.key else {
+            rejectedKey = draft.key
+            return .rejected(draft.rejects)
+        }
+        for field in filled where !draft.values.contains(where: { $0.0 == field }) { draft.values.append((field, .null)) }
         if isWatched(key) { lines[KeyDigest(key)] = UInt32(clamping: draft.line) }
         return .record(MappedRecord(line: draft.line, key: key, values: draft.values))
     }

@@ -39,6 +39,8 @@ package struct Reject: Sendable, Equatable {
         case refused
         /// The row was edited, and its record has changed or gone since the download.
         case conflict
+        /// The record was erased, and an import does not bring it back.
+        case erased
 
         package var description: String {
             if case let .schema(rule) = self { return "\(rule)" }
@@ -58,6 +60,7 @@ package struct Reject: Sendable, Equatable {
             case .unreadable: "unreadable"
             case .refused: "refused"
             case .conflict: "conflict"
+            case .erased: "erased"
             }
         }
     }

@@ -1,4 +1,5 @@
 import Core
+import Records
 import Tabular
 
 /// A hash of each record's cell in some columns, from one more pass over the file: 8 bytes a record and column.
@@ -70,7 +71,7 @@ struct KeyCensus {
         let reader: any RowReader = try profile.layout.open()
         var (row, seen): (FileRow, Set<UInt64>) = (FileRow(), [])
         while try reader.next(&row) {
-            if profile.isRecord(row) { seen.insert(KeyHashes.hash(row.bytes)) }
+            if profile.isRecord(row) { seen.insert(row.bytes.withUnsafeBytes { KeyExceptions.hash($0) }) }
         }
         return profile.records - seen.count
     }
@@ -78,14 +79,15 @@ struct KeyCensus {
     private static func hash(_ row: FileRow, at index: Int, nulls: [String]?, _ keyText: KeyText) -> UInt64 {
         row.withText(at: index) { text in
             guard !text.isEmpty, row.cells[index].kind != .error else { return empty }
-            if KeyText.isKey(row.cells[index].kind, text), nulls == nil { return KeyHashes.hash(text) }
+            if KeyText.isKey(row.cells[index].kind, text), nulls == nil { return KeyExceptions.hash(text) }
             if row.cells[index].kind == .text, Words.isNull(text) || Words.isError(text) { return empty }
             if let nulls, Words.isNullOutsideTexts(text) || nulls.contains(where: { $0.utf8.elementsEqual(text) }) {
                 return empty
             }
             let isPlain: Bool = text[0] != Apostrophe.byte && text.allSatisfy { $0 < 0x80 && $0 >= 0x20 }
-            if isPlain, text.count <= Limits.recordKeyBytes { return KeyHashes.hash(text) }
-            return (try? keyText.key(.string, text)).map { KeyHashes.hash($0) } ?? invalid
+            if isPlain, text.count <= Limits.recordKeyBytes { return KeyExceptions.hash(text) }
+            return (try? keyText.key(.string, text)).map { key in key.withUnsafeBytes { KeyExceptions.hash($0) } }
+                ?? invalid
         }
     }
 }

@@ -1,3 +1,6 @@
+import Core
+import Records
+
 /// The keys of a file as 64-bit hashes. Two keys may collide, so a match means "perhaps".
 package struct KeyHashes: Equatable, Sendable {
     private var hashes: [UInt64] = []
@@ -7,8 +10,10 @@ package struct KeyHashes: Equatable, Sendable {
 
     package var count: Int { hashes.count }
 
-    package mutating func insert(_ key: some Sequence<UInt8>) {
-        hashes.append(Self.hash(key))
+    package mutating func insert(_ key: [UInt8]) { key.withUnsafeBytes { insert($0) } }
+
+    package mutating func insert(_ key: UnsafeRawBufferPointer) {
+        hashes.append(KeyExceptions.hash(key))
         isSorted = false
     }
 
@@ -18,17 +23,10 @@ package struct KeyHashes: Equatable, Sendable {
         isSorted = true
     }
 
-    /// Not generic, since another module would then hash byte by byte through a protocol.
-    package func contains(_ key: [UInt8]) -> Bool { contains(key[...]) }
+    package func contains(_ key: [UInt8]) -> Bool { !hashes.isEmpty && key.withUnsafeBytes { contains($0) } }
 
-    package func contains(_ key: some Sequence<UInt8>) -> Bool {
-        let hash = Self.hash(key)
-        var (low, high) = (0, hashes.count)
-        while low < high {
-            let middle = (low + high) / 2
-            if hashes[middle] < hash { low = middle + 1 } else { high = middle }
-        }
-        return low < hashes.count && hashes[low] == hash
+    package func contains(_ key: UnsafeRawBufferPointer) -> Bool {
+        KeyExceptions.has(KeyExceptions.hash(key), among: hashes)
     }
 
     /// The hashes that occur more than once. Needs `sort` first.
@@ -41,24 +39,27 @@ package struct KeyHashes: Equatable, Sendable {
         return repeated
     }
 
-    static func hash(_ key: some Sequence<UInt8>) -> UInt64 { KeyDigest.hash(key, from: KeyDigest.offset) }
+    /// The parts that together let a scan leave out exactly these keys. Needs `sort` first.
+    package func exceptions(of most: Int = Limits.exceptedKeys) -> [KeyExceptions] {
+        var parts: [KeyExceptions] = []
+        var rest = hashes[...]
+        var first: UInt64 = 0
+        while rest.count > most, case let last = rest[rest.startIndex + most - 1], last < .max {
+            parts.append(KeyExceptions(range: first...last, hashes: Array(rest.prefix(most))))
+            rest = rest.dropFirst(most).drop { $0 == last }
+            first = last + 1
+        }
+        return parts + [KeyExceptions(range: first...UInt64.max, hashes: Array(rest.prefix(most)))]
+    }
 }
 
 /// A key as 128 bits, for a caller that cannot read the file twice. No two keys of a file have the same digest.
 struct KeyDigest: Hashable, Sendable {
     private let first, second: UInt64
 
-    fileprivate static let offset: UInt64 = 0xCBF2_9CE4_8422_2325
-
     init(_ key: [UInt8]) {
-        first = Self.hash(key, from: Self.offset)
-        second = Self.hash(key.reversed(), from: first)
-    }
-
-    /// Hashes by FNV-1a, then mixes as in MurmurHash3, so that keys which differ in their last digits lie apart.
-    fileprivate static func hash(_ key: some Sequence<UInt8>, from offset: UInt64) -> UInt64 {
-        var hash = key.reduce(offset) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
-        hash = (hash ^ hash >> 33) &* 0xFF51_AFD7_ED55_8CCD
-        return hash ^ hash >> 33
+        let first = key.withUnsafeBytes { KeyExceptions.hash($0) }
+        self.first = first
+        second = key.withUnsafeBytes { KeyExceptions.hash($0, from: first) }
     }
 }

@@ -146,6 +146,9 @@ package final class FileRecords {
         versionIndex.flatMap { VersionColumn(heading: mapping.reading.columns[$0].name) }
     }
 
+    /// The key of the row that `next` has just rejected; nil if it is not readable.
+    package var rejectedKey: [UInt8]? { mapping.rejectedKey }
+
     /// Whether every text is taken as it is.
     package var isExact: Bool { mapping.reading.isExact }
 
@@ -160,9 +163,18 @@ package final class FileRecords {
     /// Makes `Value.withheld` of a withheld cell, in place of a reject.
     package func keepWithheld() { mapping.keepWithheld() }
 
+    /// The fields of the columns that are known so far.
+    package var fields: [FieldID] {
+        mapping.reading.columns.compactMap { if case .field(let field) = $0.target { field.id } else { nil } }
+    }
+
+    /// Gives each record a null for those of these fields that its object of JSON lacks.
+    package func fill(_ fields: [FieldID]) { mapping.filled = mapping.reading.isJSON ? fields : [] }
+
     /// The next record, or why it is none; nil at the end. Throws where the file cannot be read any further.
     package func next() throws(FileRefusal) -> (line: Int, outcome: RecordMapping.Outcome)? {
         guard let rejects = try advance() else { return nil }
+        mapping.rejectedKey = nil
         let outcome = rejects.isEmpty ? mapping.map(row) : .rejected(rejects)
         guard let versionIndex, case .record(var record) = outcome else { return (row.line, outcome) }
         record.version = row.withText(at: versionIndex) { RowVersion(text: $0) }

@@ -32,6 +32,15 @@ extension ErrorGuide {
                 Wait for midnight in Vietnam, as Retry-After says, or ask the dataset's owner for a higher limit.
                 """),
         Entry(
+            4003, "the dataset is being loaded",
+            causes: [
+                "The cluster is applying an import of the dataset's owner, and nobody may see only a part of it.",
+                "That import waits for space.",
+            ],
+            remedies: ["Wait, and repeat the command.", "If it lasts, check the row `space` of `kho cluster health`."],
+            hint: "repeat the command in a minute",
+            overHTTP: "Wait as many seconds as Retry-After says, then send the request again."),
+        Entry(
             5001, "the node cannot reach enough of the cluster to answer",
             causes: [
                 "Fewer than a majority of the storage nodes run.",

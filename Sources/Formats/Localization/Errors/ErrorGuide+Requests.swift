@@ -261,5 +261,29 @@ extension ErrorGuide {
                 A field was changed while the file was written. Check the columns with GET /v1/datasets/{dataset}, \
                 then send the file again.
                 """),
+        Entry(
+            3012, "the record was erased, and an import does not bring it back",
+            causes: ["The file has a row whose record was erased in the last 400 days."],
+            remedies: [
+                "Remove the person from the source of the file.",
+                "If the person is registered anew, import with `--readmit KEY`, or write the record with `kho put`.",
+            ],
+            hint: "remove the row from the file",
+            overHTTP: "Remove the row from the file. If the person is registered anew, send the key as readmit."),
+        Entry(
+            3013, "the load is outdated, and has changed nothing",
+            causes: [
+                "The dataset's fields or your rights were changed during the import.",
+                "Another import of the same system has changed the dataset meanwhile.",
+                "The import has sent nothing for an hour.",
+            ],
+            remedies: ["Repeat the import."], hint: "repeat the command", overHTTP: "Send the file again."),
+        Entry(
+            3014, "the snapshot of the export is no longer available",
+            causes: [
+                "The query node has stopped, or is short of space.",
+                "The export has taken an hour, or has read nothing for two minutes.",
+            ],
+            remedies: ["Repeat the export."], hint: "repeat the command", overHTTP: "Download the file again."),
     ]
 }

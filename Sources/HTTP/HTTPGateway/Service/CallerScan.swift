@@ -22,6 +22,8 @@ struct CallerScan {
     /// always does.
     var isSteady = true
     var isDownload = false
+    /// Nil if each batch has the newest records.
+    var moment: ScanMoment?
     /// Whether an earlier step of the same answer has passed the gate.
     var hasBegun = false
     /// What the node said about the last batch; nil before the first.
@@ -60,7 +62,7 @@ struct CallerScan {
         caller.client.scan(
             dataset, selection, order: order, limit: limit.map { UInt32($0) }, batchRecords: UInt16(batchRecords),
             options
-        ).asDownload(isDownload)
+        ).asDownload(isDownload).at(moment)
     }
 }
 

@@ -65,6 +65,8 @@ extension JSONText {
             for order in orders { string(order) }
             endArray()
         }
+        if let time = dataset.summary?.loadedAt { member("loadedAt", TimestampText.write(time)) }
+        if dataset.summary?.isLoading == true { member("loading", true) }
         if let pause = dataset.summary?.pause {
             name("pause")
             begin()

@@ -104,6 +104,7 @@ extension Caller {
         if case .node(let wire) = error, wire.code == .invalidToken {
             return Problem(.unavailable, detail: "rights are being changed")
         }
+        if error.isNode(.momentLost) { return Problem(.unavailable, detail: WireError.momentLost.english) }
         return problem(error, view)
     }
 
@@ -156,9 +157,11 @@ private struct FileDownload {
             fields += dataset.schema.fields.filter { $0.id == id }
         }
         let options = ReadOptions(fields: asked, consistency: caller.consistency, context: context)
+        // An answer to HEAD reads no further, so nothing would release the snapshot.
+        let moment = isDownload ? ScanMoment(of: dataset) : nil
         var batches = CallerScan(
             caller: caller, dataset: dataset.id, selection: query.selection, order: query.order, limit: 100,
-            batchRecords: 100, options: options, token: try query.token(), isDownload: isDownload)
+            batchRecords: 100, options: options, token: try query.token(), isDownload: isDownload, moment: moment)
         let first: [ScanBatch.Row]
         do throws(KhoError) { first = try await batches.next() ?? [] } catch {
             throw view.explained(caller.problem(error, view), error, of: query)
@@ -166,7 +169,8 @@ private struct FileDownload {
         // The first records need a token that has not expired, and the others do not.
         let rest = CallerScan(
             caller: caller.lasting, dataset: dataset.id, selection: query.selection, order: query.order,
-            batchRecords: batchRecords, options: options, token: batches.token, isDownload: true, hasBegun: true)
+            batchRecords: batchRecords, options: options, token: batches.token, isDownload: true, moment: moment,
+            hasBegun: true)
         let download = FileDownload(
             view: view, columns: RecordColumns(keyName: dataset.keyName, fields: fields), dialect: query.dialect,
             first: first, rest: batches.token.isEmpty ? nil : rest, disclosure: batches.info?.disclosure ?? 0,

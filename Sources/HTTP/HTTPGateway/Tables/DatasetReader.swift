@@ -198,6 +198,12 @@ struct DatasetReader {
             do throws(KhoError) {
                 tally.add(try await caller.countStep(id, selection, group: group, tally.token, options()))
             } catch {
+                // A load has come between its steps.
+                if tally.steps > 0, error.isNode(WireError(.invalidToken)) {
+                    source.counts.forget(key)
+                    tally = Tally()
+                    continue
+                }
                 guard isBounded, caller.problem(error).number == ErrorCode.invalidRequest.rawValue else { break }
                 tally = .refused
             }

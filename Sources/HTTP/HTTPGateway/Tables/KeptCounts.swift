@@ -71,6 +71,9 @@ final class KeptCounts: Sendable {
         }
     }
 
+    /// Drops a count that cannot go on.
+    func forget(_ key: Key) { entries.withLock { $0[key] = nil } }
+
     private static func isFresh(_ entry: Entry, _ now: MonotonicTime) -> Bool {
         now < entry.countedAt.adding(milliseconds: UInt64(Limits.webKeptCountMilliseconds))
     }

@@ -18,7 +18,7 @@ package struct FileUpload: Sendable {
         /// Nil if the import has stopped.
         package var summary: ImportSummary?
         package var failure: ImportFailure?
-        /// Whether its last batch may or may not be written.
+        /// Whether its load, or else its last batch, may or may not be written.
         package var isUncertain: Bool = false
         package var removed: Int = 0
         /// The keys of a mirror's surplus that has changed meanwhile, and stays.
@@ -45,7 +45,7 @@ package struct FileUpload: Sendable {
     }
 
     /// Imports the file, and answers as `/v1` does.
-    func write(_ file: InputFile) async throws(Problem) -> WebResponse {
+    func write(_ file: InputFile, attempt: Int = 1) async throws(Problem) -> WebResponse {
         // Hours may have passed since the caller was identified.
         do throws(KhoError) { try await caller.confirm() } catch { throw problem(.client(error), written: 0) }
         let input: OpenedFile
@@ -60,7 +60,16 @@ package struct FileUpload: Sendable {
         }
         let outcome = await run(input.records, options)
         if let summary = outcome.summary { return answer(summary, input) }
-        let problem = outcome.failure.map { self.problem($0, written: outcome.progress.written) } ?? Problem(.internal)
+        if outcome.failure?.isOutdatedLoad == true, attempt < ImportFailure.attemptsMax {
+            let again = FileUpload(
+                view: try await caller.viewForImport(view.description.code), caller: caller, arguments: arguments,
+                context: context)
+            return try await again.write(file, attempt: attempt + 1)
+        }
+        var problem = outcome.failure.map { self.problem($0, written: outcome.progress.written) } ?? Problem(.internal)
+        if case .client(let error)? = outcome.failure, problem.status != .unauthorized {
+            problem.detail = Problem.stoppedUpload(error, outcome.progress)
+        }
         throw outcome.isUncertain ? problem.ofUnknownUpload : problem
     }
 
@@ -93,6 +102,7 @@ package struct FileUpload: Sendable {
         options.isDryRun = arguments.isDryRun
         options.isWhole = arguments.isWhole
         options.overwrites = arguments.overwrites
+        options.readmitted = arguments.readmitted
         options.context = context
         options.timeout = Self.timeout
         return options
@@ -114,7 +124,7 @@ package struct FileUpload: Sendable {
         return (outcome, file)
     }
 
-    /// Writes the records. If none is rejected, it then removes the mirror's surplus.
+    /// Writes the records, and removes the mirror's surplus.
     package func run(
         _ rows: any RecordSource, _ options: ImportOptions, mirror: MirrorPlan? = nil,
         takeChanges: @escaping ([RecordChange]) throws(FileError) -> Void = { _ in }
@@ -124,19 +134,12 @@ package struct FileUpload: Sendable {
         importer.takeChanges = takeChanges
         do throws(ImportFailure) {
             let summary = try await importer.run(mirror: mirror)
-            if let mirror, summary.progress.rejected == 0 {
-                do throws(KhoError) {
-                    let removed = try await mirror.remove(
-                        from: view.description, by: caller.client, timeout: Self.timeout, after: summary.removed,
-                        wrote: { journal.outcome.progress.noteWrite(at: $0) },
-                        spared: { journal.outcome.spared.append($0.text) })
-                    journal.outcome.removed = removed
-                } catch { throw .client(error) }
-            }
+            journal.outcome.removed = summary.removed ?? 0
+            journal.outcome.spared = summary.spared.map(\.text)
             journal.outcome.summary = summary
         } catch {
             journal.outcome.failure = error
-            journal.outcome.isUncertain = importer.hasUnknownOutcome
+            journal.outcome.isUncertain = importer.hasUnknownOutcome || journal.outcome.progress.effect == .unknown
         }
         return journal.outcome
     }
@@ -146,7 +149,7 @@ package struct FileUpload: Sendable {
         func write(_ rejects: [Reject]) {
             outcome.rejects += rejects.prefix(FileUpload.rejectsMax - outcome.rejects.count)
         }
-        func save(_ progress: ImportProgress, isLast: Bool) { outcome.progress = progress }
+        func note(_ progress: ImportProgress) { outcome.progress = progress }
     }
 
     // MARK: Answering
@@ -161,6 +164,7 @@ package struct FileUpload: Sendable {
         if input.versions(of: view.description) != nil { members.append(.init("outdated", 0)) }
         if progress.partlyWritten > 0 { members.append(.init("partlyWritten", .int(Int64(progress.partlyWritten)))) }
         if arguments.isDryRun { members.append(.init("dryRun", true)) }
+        if let load = progress.load { members.append(.init("load", .int(Int64(load.rawValue)))) }
         members.append(.init("assumed", .array(input.assumptions.map { .string($0.form) })))
         for (name, fields) in [("kept", input.kept), ("cleared", input.cleared)] where !fields.isEmpty {
             members.append(.init(name, .array(fields.map { .string($0.name) })))
@@ -194,28 +198,33 @@ package struct FileUpload: Sendable {
             var problem = caller.problem(error, view)
             problem.operation = nil
             problem.written = written
-            if problem.status != .unauthorized {
-                problem.detail = Problem.stoppedUpload(error, written: written)
-            } else {
-                problem.detail =
-                    "invalid_token: the token is no longer accepted; send the file again with a new token"
-            }
+            problem.detail =
+                problem.status == .unauthorized
+                ? "invalid_token: the token is no longer accepted; send the file again with a new token"
+                : Problem.stoppedUpload(error, ImportProgress())
             return problem
         }
     }
 }
 
 extension Problem {
-    /// The `detail` of an upload that the cluster has stopped. Batches after the counted ones may be written too.
-    static func stoppedUpload(_ error: KhoError, written: Int) -> String {
+    /// The `detail` of an upload that the cluster has stopped.
+    static func stoppedUpload(_ error: KhoError, _ progress: ImportProgress) -> String {
         var cause = "the upload has stopped"
         if case let .node(error) = error, !error.detail.isEmpty,
-            error.number == WireError.catalogueChanged.number || error.field != nil
+            [WireError.catalogueChanged.number, WireError.loadOutdated.number].contains(error.number)
+                || error.field != nil
         {
             cause = error.detail
         }
         if case let .node(error) = error, let end = error.endOfPause { cause = "sharing is paused until \(end)" }
-        let done = written > 0 ? "at least \(written) records are written" : "some records may be written"
+        let done: String =
+            switch progress.effect {
+            case .none: "nothing was written"
+            case .committed: "the cluster writes the whole file by itself"
+            case .batches where progress.written > 0: "at least \(progress.written) records are written"
+            case .batches, .unknown: "some records may be written"
+            }
         return "\(cause); \(done); the same file may be sent again"
     }
 

@@ -20,11 +20,6 @@ struct ResultPage {
         let rejects = RejectList(pages, result.outcome)
         var parts = result.isFile ? warnings.map(Markup.warning) + [facts, rejects.html] : rejects.sentences
         if let problem = result.problem {
-            let advice = words.say(
-                """
-                Only a part of it may be done, and more than is counted below. Send the same file again later: that \
-                completes the update, and doubles nothing.
-                """)
             let look = words.say("Open the record again later, to see whether it has changed.")
             parts.insert(Markup.warning("\(words.cause(problem)) \(result.isFile ? advice : look)"), at: 0)
         }
@@ -53,6 +48,21 @@ struct ResultPage {
         return pages.page(title, isForm: true, "\(parts)<div class=\"buttons\">\(open)\(other)</div>")
     }
 
+    /// What a stopped update has done.
+    private var advice: String {
+        switch progress.effect {
+        case .none: words.say("Nothing was written. Send the same file again later.")
+        case .committed: words.say("The file was accepted, and will be written without you. Check the records later.")
+        case .unknown: words.say("All of it is written, or nothing. Send the same file again later: that doubles nothing.")
+        case .batches:
+            words.say(
+                """
+                Only a part of it may be done, and more than is counted below. Send the same file again later: that \
+                completes the update, and doubles nothing.
+                """)
+        }
+    }
+
     private var title: String {
         guard result.problem == nil else { return words.say("The update has stopped") }
         guard progress.written + result.outcome.removed > 0 else { return words.say("No row was written") }
@@ -75,8 +85,9 @@ struct ResultPage {
         if progress.rejected > 0 {
             all.append(
                 words.say("The rejected rows have changed nothing. Correct them in your file, and send it again."))
-            if result.removesOthers { all.append(words.noDeletions) }
-        } else if !result.outcome.spared.isEmpty {
+            if result.omitsDeletions { all.append(words.noDeletions) }
+        }
+        if !result.outcome.spared.isEmpty {
             let keys = result.outcome.spared.prefix(ImportPlan.keysMax).joined(separator: ", ")
             all.append(words.say("Some records were not deleted, since they changed after the check.") + " " + keys)
         }

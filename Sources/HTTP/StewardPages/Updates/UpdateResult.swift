@@ -13,9 +13,10 @@ struct UpdateResult: Sendable {
     private(set) var refused: Int = 0
     /// The conflicts that she has not chosen.
     let leftOut: Int
-    /// Like the next three, as in the `Submission`.
+    /// Whether other records were to be deleted, and the check's rejects have prevented that.
+    let omitsDeletions: Bool
+    /// Like the next two, as in the `Submission`.
     let isFile: Bool
-    let removesOthers: Bool
     let purpose: RequestContext?
     let back: String
     /// A form that is not written, or only in part.
@@ -31,7 +32,7 @@ struct UpdateResult: Sendable {
         let plan = check.plan
         leftOut = plan.count(.gone) + (chosen.hasAllConflicts ? 0 : plan.count(.conflict)) - chosen.lines.count
         isFile = sent.isFile
-        removesOthers = sent.removesOthers
+        omitsDeletions = sent.removesOthers && check.mirror == nil
         purpose = sent.purpose
         back = sent.back
         do throws(Problem) {

@@ -16,7 +16,7 @@ extension KhoClient {
 extension Welcome {
     /// `UNSUPPORTED` for a node that lacks a feature, and would misread some requests; nil for any other.
     var lackOfFeatures: WireError? {
-        guard features & Feature.all != Feature.all else { return nil }
+        guard features & Feature.required != Feature.required else { return nil }
         let detail = "node \(node) has version \(nodeVersion), which lacks features that this client needs"
         return WireError(.unsupported, detail: detail + ": upgrade the cluster")
     }

@@ -13,6 +13,8 @@ public struct WriteOptions: Sendable {
     public var describedAt = LogIndex(0)
     /// See `Write.omitsRows`.
     package var omitsRows: Bool = false
+    /// See `Write.mark`.
+    package var mark: ImportMark?
 
     public init(context: RequestContext = RequestContext(), deadline: Duration? = nil) {
         self.context = context
@@ -89,6 +91,7 @@ extension KhoClient {
                     (write.opcode, write.describedAt) = (opcode, options.describedAt)
                     write.skipsUnchanged = skipsUnchanged
                     write.omitsRows = options.omitsRows
+                    write.mark = options.mark
                     return write.encodedBody
                 }
                 return try answer.decoded(as: Written.self, .written)

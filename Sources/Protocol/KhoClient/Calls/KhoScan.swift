@@ -24,6 +24,23 @@ public struct KhoScan: AsyncSequence, Sendable {
     var asksAhead = true
     /// Of its frames.
     var flags: UInt16 = 0
+    /// Nil if each batch has the newest records.
+    var moment: ScanMoment?
+    var exceptions: KeyExceptions?
+
+    /// The same scan of one snapshot. Scans that share the value continue each other.
+    package func at(_ moment: ScanMoment?) -> KhoScan {
+        var scan = self
+        scan.moment = moment
+        return scan
+    }
+
+    /// The same scan without some keys. A node of the last release leaves out none.
+    package func except(_ exceptions: KeyExceptions?) -> KhoScan {
+        var scan = self
+        scan.exceptions = exceptions
+        return scan
+    }
 
     /// The same scan for records that go into a file: the statistics of sharing count it as a download.
     public func asDownload(_ isDownload: Bool = true) -> KhoScan {
@@ -185,12 +202,19 @@ private final class ScanCursor {
         }
         switch event {
         case let .batch(body):
-            do throws(DecodingError) { take(try ScanBatch(decoding: body), stream) } catch { throw .brokenAnswer("\(error)") }
+            let batch: ScanBatch
+            do throws(DecodingError) { batch = try ScanBatch(decoding: body) } catch { throw .brokenAnswer("\(error)") }
+            try await scan.moment?.note(batch.info, on: stream.connection, of: scan)
+            take(batch, stream)
             return true
         case .end(nil): self.stream = nil
         case let .end(outcome?):
             self.stream = nil
             if case .answer = outcome { throw .brokenAnswer("a scan was answered with something else") }
+            if case .error(let error) = outcome, error.number == WireError.momentLost.number, scan.moment?.renew() == true {
+                return false
+            }
+            scan.moment?.leave()
             try await scan.client.requester.recover(from: outcome, on: stream.connection, &attempt)
         }
         return false
@@ -200,12 +224,14 @@ private final class ScanCursor {
         try Arguments.check(scan.selection)
         try Arguments.check(orderOrGroup: scan.order)
         let preamble = try scan.options.preamble(scan.dataset)
-        let connection = try await scan.client.requester.connection(&attempt)
+        let connection = if let known = scan.moment?.connection { known } else { try await scan.client.requester.connection(&attempt) }
         let credit = scan.keepsRights ? 1 : scan.client.settings.scanCredit
-        let request = Scan(
+        var request = Scan(
             preamble: preamble.with(handle: connection.handle), selection: scan.selection,
             limit: scan.limit.map { $0 - UInt32(received) } ?? 0,
             batchRecords: scan.batchRecords, credit: credit, token: token, order: scan.order)
+        request.moment = scan.moment?.index ?? LogIndex(0)
+        request.exceptions = scan.exceptions
         let (id, queue) = connection.scan(
             body: request.encodedBody, flags: scan.flags, for: scan.client.requester.caller, credit: Int(credit),
             deadline: attempt.deadline)

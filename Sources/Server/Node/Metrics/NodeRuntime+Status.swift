@@ -55,6 +55,7 @@ extension NodeRuntime {
             diskFreeBytes: disk.map { Int64($0.freeBytes) }, diskBytes: disk.map { Int64($0.bytes) })
         try? stack.store.withReadView { view throws(StoreError) in
             space.changeBytes = Int64(try view.changeBytes())
+            space.loadBytes = Int64(try view.loadBytes())
             space.indexBytes = Int64(try view.indexBytes())
         }
         return space

@@ -5,8 +5,8 @@ import Store
 import Synchronization
 import Threads
 
-/// Clears dropped indexes and sweeps deleted fields while this node leads. At level 7 it also builds new indexes. The
-/// replica paces the steps. The progress is in the replicated state alone, so any leader goes on.
+/// Applies loads, clears dropped indexes and sweeps deleted fields while this node leads. At level 7 it also builds new
+/// indexes. The replica paces the steps. The progress is in the replicated state alone, so any leader goes on.
 final class IndexBuilder: Sendable {
     /// What a completion of the replica leaves for the builder's thread.
     private final class Answer<Value: Sendable>: Sendable {
@@ -55,17 +55,17 @@ final class IndexBuilder: Sendable {
         }
     }
 
-    /// Only the catalogue and time make work.
+    /// Only the catalogue, time and loads make work.
     private func mayHaveWork(since state: AppliedState?) -> Bool {
         let now = store.applied
-        return now.policyIndex != state?.policyIndex || now.time.minute != state?.time.minute
+        return now.loadBits != 0 || now.policyIndex != state?.policyIndex || now.time.minute != state?.time.minute
     }
 
     /// - Parameter idleAt: the state of the last poll that found nothing.
     private func hasWork(idleAt: inout AppliedState?) throws(StoreError) -> Bool {
         guard mayHaveWork(since: idleAt) else { return false }
         idleAt = try store.withReadView { view throws(StoreError) in
-            try view.nextIndexWork(isLowOnSpace: false) == nil ? view.state : nil
+            try view.nextIndexWork(isLowOnSpace: false) == nil && view.state.loadBits == 0 ? view.state : nil
         }
         return idleAt == nil
     }
@@ -73,12 +73,13 @@ final class IndexBuilder: Sendable {
     /// Proposes a round. Returns false if nothing may be done now, or a step was not applied.
     private func step() throws(StoreError) -> Bool {
         let isLowOnSpace = ask { answer in replica.status { answer($0.isLowOnSpace) } } ?? true
-        let work = try store.withReadView { view throws(StoreError) -> UInt32? in
+        let work = try store.withReadView { view throws(StoreError) -> Command? in
+            if let load = try view.nextLoadStep(isLowOnSpace: isLowOnSpace) { return .load(load) }
             guard let number = try view.nextIndexWork(isLowOnSpace: isLowOnSpace) else { return nil }
-            return try view.isDeclared(number) ? nil : number
+            return try view.isDeclared(number) ? nil : .indexStep(index: number)
         }
         guard let work else { return false }
-        let steps = Array(repeating: Command.indexStep(index: work), count: replica.roundSteps)
+        let steps = Array(repeating: work, count: replica.roundSteps)
         guard case .applied? = ask({ replica.propose(steps: steps, $0) }) else { return false }
         return passBarrier()
     }

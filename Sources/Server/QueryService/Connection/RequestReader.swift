@@ -113,6 +113,9 @@ final class RequestReader {
             connection.submit(
                 message.handle, stream,
                 .steward(StewardCall(method: method, body: message.body, endUser: message.endUser)))
+        case .load:
+            let message = try LoadRequest(from: &body)
+            connection.submit(message.preamble.handle, stream, .load(message))
         case .put, .update, .delete, .batch:
             let bytes: RawSpan = try body.readSpan(body.remaining)
             if bytes.byteCount > Limits.lightRequestBytes {

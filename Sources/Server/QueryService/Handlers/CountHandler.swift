@@ -18,6 +18,8 @@ struct CountState {
     let validUntil: LogTime?
     /// The number of its grants. The clocks may end one before the log's time does.
     let grants: Int
+    /// `Exchange.lastLoad` at its first step.
+    let lastLoad: LogIndex
     let began: MonotonicTime
     /// The basis of the oldest snapshot so far; nil before the first.
     fileprivate var basis: Basis?
@@ -34,10 +36,11 @@ struct CountHandler {
     /// - Parameter permit: the earlier permit of a count that begins again.
     func begin(_ message: Count, permit: CountPermit? = nil, _ view: borrowing ReadView) throws(ReadRefusal) {
         guard let plan = exchange.plan(message.preamble.dataset, for: .count, view) else { return }
+        let lastLoad = try exchange.lastLoad(of: plan.dataset, view)
         let state = CountState(
             message: message, position: try message.paging.start(of: message.token, plan, view),
             policyIndex: view.state.policyIndex, validUntil: plan.validUntil, grants: plan.grants.count,
-            began: MonotonicTime.now(), permit: permit)
+            lastLoad: lastLoad, began: MonotonicTime.now(), permit: permit)
         try step(state, view)
     }
 
@@ -55,7 +58,8 @@ struct CountHandler {
                 .count, on: message.preamble.dataset, message.selection, group: message.group, exchange, view)
         else { return }
         let plan: AccessPlan = step.plan
-        guard plan.grants.count == state.grants else {
+        let lastLoad = try state.tally == nil ? state.lastLoad : exchange.lastLoad(of: plan.dataset, view)
+        guard plan.grants.count == state.grants, lastLoad == state.lastLoad else {
             state.entries?.view.release()
             return try begin(message, permit: state.permit, view)
         }

@@ -195,6 +195,11 @@ struct DescribeHandler {
                 records: statistics.records,
                 digest: statistics.keyedDigest(of: dataset.id, key: view.catalogue.tokenKey),
                 changedAt: statistics.changedAt?.milliseconds)
+            if exchange.connection.features & Feature.loads != 0 {
+                let load = try view.ownersLoad(of: dataset.id)
+                summary.loadedAt = load.committedAt?.milliseconds
+                summary.isLoading = load.state != .idle
+            }
         } else if dataset.sharing == .open, !plan.hidesNothing {
             // No write moves this day, so it tells nothing of the hidden fields.
             summary.confirmedOn = dataset.confirmed.map { LocalDay(at: $0.time.milliseconds) }

@@ -183,7 +183,7 @@ struct Exchange {
         if basis.isNewest, connection.identity.isConfirmed,
             let plan = loop.plans.lastPlan(
                 principal: principal, dataset: dataset, policyIndex: view.state.policyIndex, at: view.state.time),
-            plan.actions.contains(action)
+            plan.actions.contains(action), view.state.loadBits & AppliedState.loadBit(of: dataset) == 0
         {
             return plan
         }
@@ -209,6 +209,12 @@ struct Exchange {
             }
             return nil
         }
+        do throws(ReadRefusal) {
+            if try loadState(of: dataset, view) == .exclusive { throw .error(.loading) }
+        } catch {
+            refuse(error)
+            return nil
+        }
         guard !basis.isNewest else { return plan }
         // Where rights can be taken away, an older state may still show what they no longer show.
         guard plan.showsOnlyWhatIsOpen else {
@@ -216,6 +222,20 @@ struct Exchange {
             return nil
         }
         return isYoungEnough() ? plan : nil
+    }
+
+    /// How far a load of the dataset's owner is applied. Costs nothing while none is.
+    func loadState(of dataset: DatasetID, _ view: borrowing ReadView) throws(ReadRefusal) -> OwnersLoad.State {
+        guard view.state.loadBits & AppliedState.loadBit(of: dataset) != 0 else { return .idle }
+        do throws(StoreError) { return try view.ownersLoad(of: dataset).state } catch { throw .store(error) }
+    }
+
+    /// `OwnersLoad.changedAt`, for an answer that is read in several steps. Throws `LOADING` during such a load.
+    func lastLoad(of dataset: DatasetID, _ view: borrowing ReadView) throws(ReadRefusal) -> LogIndex {
+        let load: OwnersLoad
+        do throws(StoreError) { load = try view.ownersLoad(of: dataset) } catch { throw .store(error) }
+        guard load.state == .idle else { throw .error(.loading) }
+        return load.changedAt
     }
 
     /// Whether the older state is no older than the request allows. Otherwise the request is answered with an error.

@@ -36,7 +36,7 @@ struct LookupHandler {
         exchange.loop.queryMetrics.lookedUp(by: lookup.prepared.index.id)
         try exchange.gate.checkProgress(of: scan.batch)
         if scan.batch.awaitsShare {
-            ScanHandler(copy exchange, isBrief: true)?.continueBatch(from: .at([]), began: .now(), plan, view)
+            try ScanHandler(copy exchange, isBrief: true)?.continueBatch(from: .at([]), began: .now(), plan, view)
             return true
         }
         try scan.send(isComplete: isComplete, info, plan, exchange, view)

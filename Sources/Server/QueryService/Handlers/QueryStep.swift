@@ -86,9 +86,20 @@ struct QueryStep {
     var group: FieldDefinition? { query.group.flatMap { plan.schema.field($0) } }
 
     /// Plans the query.
-    func search(_ progress: SearchProgress, _ view: borrowing ReadView) throws(ReadRefusal) -> QueryPlan {
+    ///
+    /// - Parameter moment: has the records, and so decides which indexes there are.
+    func search(_ progress: SearchProgress, at moment: ExportMoment? = nil, _ view: borrowing ReadView)
+        throws(ReadRefusal) -> QueryPlan
+    {
         do throws(StoreError) {
-            var search: QueryPlan = try view.search(query, through: plan)
+            var search: QueryPlan =
+                if let moment {
+                    try moment.withRecords(beside: view) { old throws(StoreError) in
+                        try old.search(query, through: plan)
+                    }
+                } else {
+                    try view.search(query, through: plan)
+                }
             if progress.isRaceLost { search.raceEntries = 0 }
             return search
         } catch { throw .store(error) }

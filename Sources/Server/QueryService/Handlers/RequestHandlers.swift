@@ -40,6 +40,8 @@ struct RequestHandlers {
                 try WatchHandler(exchange: exchange, registry: watches, watch: watch, isBrief: isBrief).step(view)
             case .openSession: writes.openSession(exchange, view)
             case let .write(write): writes.checkAgain(write, exchange, view)
+            case let .load(message):
+                try LoadHandler(exchange: exchange, proposer: writes.proposer).handle(message, view)
             case let .steward(call):
                 if call.method.changes { exchange.connection.tracer.enter(.sync, on: exchange.stream) }
                 isDone = !steward.start(call, exchange, view)

@@ -33,8 +33,50 @@ struct ScanHandler {
         guard let plan = exchange.plan(message.preamble.dataset, for: .scan, view) else { return }
         guard exchange.admits(message.preamble.fields, by: plan) else { return }
         scan.position = try message.paging.start(of: message.token, plan, view)
+        if message.moment != LogIndex(0) { try beginMoment(view) }
         if isBrief { exchange.loop.turnMetrics.briefScans += 1 }
-        try step(isFirst: true, view)
+        // A lookup waits for no load, even if its connection had not expected one.
+        if !isBrief, message.mayBeLookup, try exchange.loadState(of: plan.dataset, view) != .idle {
+            try ScanHandler(exchange, isBrief: true)?.step(isFirst: true, view)
+        } else {
+            try step(isFirst: true, view)
+        }
+    }
+
+    private func beginMoment(_ view: borrowing ReadView) throws(ReadRefusal) {
+        guard scan.message.moment == Scan.newMoment else { return scan.moment = scan.message.moment }
+        guard scan.moment == nil else { return }
+        do throws(StoreError) {
+            scan.moment = try exchange.loop.moments.take(
+                of: scan.message.preamble.dataset, for: exchange.principal, exchange.loop.store, view,
+                at: exchange.settings.clock())?.index
+        } catch { throw .store(error) }
+        if scan.moment == nil { throw .error(.loading) }
+    }
+
+    /// Nil for a scan that reads the newest records.
+    private func moment(_ view: borrowing ReadView) throws(ReadRefusal) -> ExportMoment? {
+        guard let index = scan.moment else { return nil }
+        let moment = exchange.loop.moments.find(
+            index, of: scan.message.preamble.dataset, for: exchange.principal, at: exchange.settings.clock())
+        do throws(StoreError) { if let moment, try moment.canServe(beside: view) { return moment } } catch {
+            throw .store(error)
+        }
+        throw .error(.momentLost)
+    }
+
+    /// `Exchange.lastLoad`; 0 for a scan of one moment, which no load concerns.
+    private func lastLoad(_ view: borrowing ReadView) throws(ReadRefusal) -> LogIndex {
+        scan.moment == nil ? try exchange.lastLoad(of: scan.message.preamble.dataset, view) : LogIndex(0)
+    }
+
+    private func send(isComplete: Bool, _ info: ReplyInfo, _ plan: AccessPlan, at moment: ExportMoment?, _ view: borrowing ReadView)
+        throws(ReadRefusal)
+    {
+        var info = info
+        if let moment { info.appliedIndex = moment.index }
+        try scan.send(isComplete: isComplete, info, plan, exchange, view)
+        if let moment, isComplete { exchange.loop.moments.release(moment, for: exchange.principal) }
     }
 
     func step(isFirst: Bool = false, _ view: borrowing ReadView) throws(ReadRefusal) {
@@ -44,7 +86,9 @@ struct ScanHandler {
                 .scan, on: message.preamble.dataset, message.selection, order: message.order, exchange, view),
             exchange.admits(message.preamble.fields, by: step.plan)
         else { return }
-        var search: QueryPlan = try step.search(scan.progress, view)
+        let moment: ExportMoment? = try moment(view)
+        if !isBrief, try lastLoad(view) != scan.partial?.lastLoad, let partial = scan.partial { restartBatch(partial) }
+        var search: QueryPlan = try step.search(scan.progress, at: moment, view)
         // The step that completes an index touches no record, but a sort without it may be refused.
         if isFirst, search.lacksIndex, exchange.maySkipEntries, try step.hasUnbuiltIndex(view) {
             return exchange.retryWithEveryEntry()
@@ -57,11 +101,15 @@ struct ScanHandler {
         }
         if !isFirst { try checkFolding(step.plan) }
         dropOutdatedRows(step.plan, view)
-        if search.lacksIndex { return try sort(step, &search, isFirst: isFirst, since: stepBegan, view) }
+        if search.lacksIndex { return try sort(step, &search, isFirst: isFirst, since: stepBegan, at: moment, view) }
         scan.sort.batch = nil
         let (start, began) = (scan.partial?.start ?? scan.position, scan.partial?.began ?? stepBegan)
         let info: ReplyInfo = exchange.info(view, step.plan.schema.version, with: scan.partial?.basis)
-        let (isFull, isComplete) = try fill(by: &search, view)
+        let (isFull, isComplete) = try fill(by: &search, at: moment, view)
+        // Only a whole lookup may show a part of a load.
+        if isBrief, !isComplete || search.effort.index == nil, try exchange.loadState(of: step.plan.dataset, view) != .idle {
+            throw .error(.loading)
+        }
         // A brief step that found no index says nothing of a long one.
         if !isBrief || search.effort.index != nil { step.note(search, &scan.progress, since: stepBegan, view) }
         try exchange.gate.checkProgress(of: batch)
@@ -69,9 +117,9 @@ struct ScanHandler {
             exchange.connection.expectsLookups = (isFull || isComplete) && wasLookup(search)
         }
         if isFull || isComplete || step.isTimeOver(since: began, scan.partial?.basis, scan.progress) {
-            try scan.send(isComplete: isComplete, info, step.plan, exchange, view)
+            try send(isComplete: isComplete, info, step.plan, at: moment, view)
         } else {
-            continueBatch(from: start, began: began, step.plan, view)
+            try continueBatch(from: start, began: began, step.plan, view)
         }
     }
 
@@ -80,8 +128,9 @@ struct ScanHandler {
     @inline(never)
     private func sort(
         _ step: QueryStep, _ search: inout QueryPlan, isFirst: Bool, since stepBegan: MonotonicTime,
-        _ view: borrowing ReadView
+        at moment: ExportMoment?, _ view: borrowing ReadView
     ) throws(ReadRefusal) {
+        if isBrief { _ = try lastLoad(view) }
         if let partial = scan.partial, step.isTooOld(partial.basis) {
             restartBatch(partial)
             return exchange.retryAfterBarrier()
@@ -89,7 +138,7 @@ struct ScanHandler {
         let (start, began) = (scan.partial?.start ?? scan.position, scan.partial?.began ?? stepBegan)
         let sort: BatchSort = scan.sort.batch ?? nextSort(step.plan)
         (scan.sort.batch, search.sort) = (sort, sort)
-        let isFull: Bool = try fill(by: &search, view).isFull
+        let isFull: Bool = try fill(by: &search, at: moment, view).isFull
         scan.sort.milliseconds += MonotonicTime.now().milliseconds(since: stepBegan)
         if !isBrief || search.effort.index != nil { step.note(search, &scan.progress, since: stepBegan, view) }
         if isFirst, scan.message.mayBeLookup { exchange.connection.expectsLookups = false }
@@ -99,10 +148,10 @@ struct ScanHandler {
             return exchange.refuse(step.plan, pausedUntil: end)
         }
         if scan.batch.omission != nil { sort.takeBack() }
-        guard isFull || sort.isDrained else { return continueBatch(from: start, began: began, step.plan, view) }
+        guard isFull || sort.isDrained else { return try continueBatch(from: start, began: began, step.plan, view) }
         try exchange.gate.checkProgress(of: scan.batch)
         let info: ReplyInfo = exchange.info(view, step.plan.schema.version, with: scan.partial?.basis)
-        try scan.send(isComplete: sort.isAtEnd, info, step.plan, exchange, view)
+        try send(isComplete: sort.isAtEnd, info, step.plan, at: moment, view)
     }
 
     /// The sort for the rest of the batch. That of a whole batch after the first may serve several.
@@ -136,7 +185,7 @@ struct ScanHandler {
     }
 
     /// Adds as many rows as one step may, and moves the scan's position past them.
-    private func fill(by search: inout QueryPlan, _ view: borrowing ReadView) throws(ReadRefusal) -> (
+    private func fill(by search: inout QueryPlan, at moment: ExportMoment?, _ view: borrowing ReadView) throws(ReadRefusal) -> (
         isFull: Bool, isComplete: Bool
     ) {
         let batch: RowBatch = scan.batch
@@ -148,7 +197,7 @@ struct ScanHandler {
             stepLimits.softBytes = min(limits.softBytes, Self.brief.bytes)
         }
         defer { scan.progress.rest = exchange.loop.endStep() }
-        let isComplete: Bool = try scan.fill(by: &search, stepLimits, examinedMax: beginSearch(), exchange.gate, view)
+        let isComplete: Bool = try scan.fill(by: &search, stepLimits, examinedMax: beginSearch(), at: moment, exchange.gate, view)
         return (batch.omission != nil && !batch.awaitsShare || batch.isFull(by: limits), isComplete)
     }
 
@@ -168,10 +217,10 @@ struct ScanHandler {
     /// Leaves the rest of the batch to a next step.
     func continueBatch(
         from start: ReadView.Start, began: MonotonicTime, _ plan: AccessPlan, _ view: borrowing ReadView
-    ) {
+    ) throws(ReadRefusal) {
         scan.partial = PartialBatch(
             start: start, policyIndex: view.state.policyIndex, validUntil: plan.validUntil, grants: plan.grants.count,
-            loggedRights: scan.batch.isLogged ? plan.rights : nil, began: began,
+            loggedRights: scan.batch.isLogged ? plan.rights : nil, lastLoad: try lastLoad(view), began: began,
             basis: exchange.basis.older(of: scan.partial?.basis))
         exchange.submit(
             .scanStep(isPartial: true, scan.message.preamble.consistency), mustBeNewest: exchange.basis.isNewest)
@@ -180,7 +229,10 @@ struct ScanHandler {
 
 extension Scan {
     /// Whether it has a query that is quickly parsed and planned.
-    var mayBeLookup: Bool { !(selection.filter.isEmpty && order.isEmpty) && selection.filter.utf8.count <= 256 }
+    var mayBeLookup: Bool {
+        !(selection.filter.isEmpty && order.isEmpty) && selection.filter.utf8.count <= 256 && moment == LogIndex(0)
+            && exceptions == nil
+    }
 
     /// Whether it asks by a short filter alone.
     var mayBePrepared: Bool { order.isEmpty && token.isEmpty && !selection.hasKeys && mayBeLookup }

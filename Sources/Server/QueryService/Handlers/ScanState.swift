@@ -19,6 +19,8 @@ struct PartialBatch {
     /// `AccessPlan.rights`, if the scan has lines. While these stay, its rows do: reading them again would charge them
     /// twice.
     let loggedRights: UInt64?
+    /// `Exchange.lastLoad`; after another load they are read again.
+    let lastLoad: LogIndex
     let began: MonotonicTime
     /// The basis of the oldest snapshot they are from.
     let basis: Basis
@@ -49,6 +51,8 @@ final class ScanState {
     private(set) var token: [UInt8]
     /// The folding by which `position` was found; nil before the first step.
     private(set) var folding: Folding?
+    /// The log index of the snapshot that its records are from; nil unless the request has asked for one moment.
+    var moment: LogIndex?
     var partial: PartialBatch?
     var sort: ScanSort = ScanSort()
     var progress: SearchProgress = SearchProgress()
@@ -95,10 +99,11 @@ final class ScanState {
     /// Adds rows to the batch, and moves the position past them. Returns whether none are left.
     func fill(
         by search: inout QueryPlan, _ limits: BatchLimits, examinedMax: @autoclosure () -> Int,
-        _ gate: GatedRead, _ view: borrowing ReadView
+        at moment: ExportMoment? = nil, _ gate: GatedRead, _ view: borrowing ReadView
     ) throws(ReadRefusal) -> Bool {
         let end: ReadView.ScanEnd = try gate.fill(
-            batch, for: message, by: &search, from: position, limits: limits, examinedMax: examinedMax(), view)
+            batch, for: message, by: &search, from: position, limits: limits, examinedMax: examinedMax(), at: moment,
+            view)
         folding = search.plan.folding
         if let last = end.lastKey { position = batch.omission == nil ? .after(last) : .at(last) }
         return end.isComplete

@@ -40,6 +40,9 @@ struct WatchHandler {
             return exchange.submit(.watch(watch, isBrief: false))
         }
         try exchange.gate.checkProgress(of: batch)
+        // A copy that has a part of the owner's load is not whole.
+        let isLoading = try exchange.loadState(of: plan.dataset, view) != .idle && end == .whole
+        if isLoading, batch.count == 0 { throw .error(.loading) }
         if batch.count == 0, end == .whole, !feed.begins, let position = feed.position,
             exchange.settings.clock() < watch.waitEnd, exchange.connection.acceptsRequests
         {
@@ -50,7 +53,8 @@ struct WatchHandler {
         if feed.begins || batch.count > 0 && !watch.continuesCopy { counts.requests = 1 }
         plan.counts += counts
         try exchange.gate.send(
-            batch, of: feed, isWhole: end == .whole, seal: seal, info: exchange.info(view, plan.schema.version))
+            batch, of: feed, isWhole: end == .whole && !isLoading, seal: seal,
+            info: exchange.info(view, plan.schema.version))
         exchange.loop.requestMetrics.scans.add(nanoseconds: MonotonicTime.now().nanoseconds(since: watch.began))
         exchange.finish()
     }

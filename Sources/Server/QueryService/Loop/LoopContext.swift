@@ -33,6 +33,7 @@ final class LoopContext: @unchecked Sendable {
     @exclusivity(unchecked) private var awaitsUpgrade: Bool = true
     var queryMetrics: QueryMetrics = QueryMetrics()
     var keptViews: KeptViews = KeptViews()
+    var moments: KeptMoments = KeptMoments()
     var keptSorts: KeptSorts = KeptSorts()
     /// Whether the last long step has paused.
     private(set) var hasPaused: Bool = false

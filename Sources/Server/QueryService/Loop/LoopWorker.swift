@@ -64,6 +64,7 @@ final class LoopWorker: @unchecked Sendable {
         loop.sweepPacer()
         loop.followClocks(logTime: loop.store.applied.time, at: .now())
         loop.keptViews.sweep(loop.settings.clock())
+        loop.moments.sweep(loop.settings.clock())
         loop.keptSorts.sweep(loop.settings.clock())
         if connections.isDrained { connections.drainAll(.goingAway) }
     }

@@ -26,6 +26,7 @@ final class Request {
         case watch(WatchState, isBrief: Bool)
         /// A write that is checked after a barrier, since its right may be new or some operations seem unchanged.
         case write(WaitingWrite)
+        case load(LoadRequest)
         case openSession
         case steward(StewardCall)
     }
@@ -102,7 +103,7 @@ final class Request {
     var readsRecords: Bool {
         switch body {
         case .gets, .multiGet, .count, .countStep, .scan, .lookup, .scanStep, .watch: true
-        case .bind, .describe, .write, .openSession, .steward: false
+        case .bind, .describe, .write, .load, .openSession, .steward: false
         }
     }
 
@@ -117,6 +118,7 @@ final class Request {
         case .scan, .lookup, .scanStep: "scan"
         case .watch: "watch"
         case let .write(write): "\(write.opcode)"
+        case .load: "load"
         case .openSession: "openSession"
         case .steward: "steward"
         }
@@ -135,7 +137,7 @@ extension Request.Body {
         case let .watch(_, isBrief): !isBrief
         case let .steward(call): !call.method.changes
         case let .write(write): write.body.count > Limits.lightRequestBytes
-        case .bind, .gets, .lookup, .openSession: false
+        case .bind, .gets, .lookup, .load, .openSession: false
         }
     }
 
@@ -149,7 +151,7 @@ extension Request.Body {
         case let .scan(scan), let .lookup(scan): consistency = scan.message.preamble.consistency
         case let .countStep(state): consistency = state.message.preamble.consistency
         case let .scanStep(_, asked): consistency = asked
-        case .bind, .write, .openSession, .watch, .steward: return nil
+        case .bind, .write, .load, .openSession, .watch, .steward: return nil
         }
         if case let .stale(age) = consistency { return age }
         return nil

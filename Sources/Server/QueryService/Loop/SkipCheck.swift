@@ -36,7 +36,7 @@ struct SkipCheck {
             guard let scan = item.connection.scans[request.stream] else { return true }
             return permits(scan.message.preamble.dataset, item, view)
         // These are rare, so they can wait.
-        case .bind, .describe, .write, .openSession, .steward: return false
+        case .bind, .describe, .write, .load, .openSession, .steward: return false
         }
     }
 

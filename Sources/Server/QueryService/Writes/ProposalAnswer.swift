@@ -27,7 +27,7 @@ enum ProposalAnswer: Equatable {
         case let .sessionOpened(session): self = .session(session)
         case let .rejected(rejection): self = .failed(WireError(rejection))
         // Nothing else comes of a client's command.
-        case .catalogueChanged, nil: self = .failed(WireError(.internal))
+        case .catalogueChanged, .loaded, nil: self = .failed(WireError(.internal))
         }
     }
 }
@@ -37,6 +37,10 @@ extension WireError {
     init(_ rejection: Rejection) {
         guard rejection.reason != .catalogueChanged, rejection.reason != .closed else {
             self = rejection.reason == .closed ? .closed : .catalogueChanged
+            return
+        }
+        if let known = Self.ofLoad(rejection) {
+            self = known
             return
         }
         guard rejection.reason != .duplicate else {
@@ -53,16 +57,34 @@ extension WireError {
             switch rejection.reason {
             case .unauthenticated: .unauthenticated
             case .denied, .paused: .denied
-            case .conflict, .catalogueChanged: .conflict
+            case .conflict, .catalogueChanged, .loadOutdated: .conflict
             case .notFound: .notFound
             case .schema: .schemaViolation
             case .sessionEnded: .sessionEnded
             case .sequenceTooOld: .sequenceTooOld
             case .catalogue, .alreadyInitialised, .erasedSince, .closed: .refused
-            case .invalid, .duplicate: .invalidRequest
+            case .invalid, .duplicate, .erased: .invalidRequest
+            case .loading: .throttled
+            case .loadTooLarge: .refused
             }
         self.init(code, operation: rejection.operation, field: rejection.field, rule: rejection.rule)
         // Such a text speaks of the request alone.
         if rejection.reason == .invalid { detail = rejection.text }
+    }
+
+    /// Nil for a rejection that does not concern loads.
+    private static func ofLoad(_ rejection: Rejection) -> WireError? {
+        var error: WireError
+        switch rejection.reason {
+        case .loading: return .loading
+        case .erased:
+            error = .erased
+            error.operation = rejection.operation
+        case .loadOutdated: error = .loadOutdated
+        case .loadTooLarge: error = WireError(.refused)
+        default: return nil
+        }
+        error.detail = rejection.text
+        return error
     }
 }

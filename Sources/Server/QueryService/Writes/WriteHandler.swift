@@ -37,11 +37,11 @@ struct Writer {
 /// Checks PUT, UPDATE, DELETE, BATCH and OPEN_SESSION, and proposes those that can succeed. Owned by one event loop.
 final class WriteHandler {
     /// What is left of a batch without its unchanged operations; nil for all of them.
-    private typealias Filtered = (operations: [UInt8]?, omitsRows: Bool, unchanged: UnchangedCount)
+    private typealias Filtered = (outcome: BatchFilter.Outcome?, unchanged: UnchangedCount)
 
     private let loop: LoopContext
     private let connections: ConnectionSet
-    private let proposer: WriteProposer
+    let proposer: WriteProposer
 
     init(_ loop: LoopContext, _ connections: ConnectionSet) {
         (self.loop, self.connections, proposer) = (loop, connections, WriteProposer(loop))
@@ -78,7 +78,7 @@ final class WriteHandler {
             allowed = try loop.store.withReadView { view throws(StoreError) in
                 guard var writer = writer(caller, from: connection, view) else { return nil }
                 guard WriteCheck.denied(write, by: &writer, view: view, plans: &loop.plans) == nil else { return nil }
-                guard !writer.compares else { return nil }
+                guard !writer.compares, try !mayBeRefusedEarly(write, by: writer, view) else { return nil }
                 // Only a snapshot after a barrier may drop an operation. A file of new records needs none.
                 if write.skipsUnchanged, var filter = filter(write, by: writer, from: connection, view),
                     try filter.findsAny(among: write.operations, in: write.bytes, view)
@@ -95,6 +95,28 @@ final class WriteHandler {
         guard let writer = allowed, connection.identity.isConfirmed(writer.principal) else { return false }
         propose(write, stream: stream, by: writer, from: connection)
         return true
+    }
+
+    /// Whether the write is kept from the log, if a snapshot after a barrier says the same as this one.
+    private func mayBeRefusedEarly(_ write: WriteBody, by writer: Writer, _ view: borrowing ReadView) throws(StoreError) -> Bool {
+        guard write.mark != nil || view.state.loadBits != 0 else { return false }
+        return try earlyRefusal(of: write, by: writer, view) != nil
+    }
+
+    /// A write that waits for an exclusive load would enter the log at each try, and an erased record's row each night.
+    private func earlyRefusal(of write: WriteBody, by writer: Writer, _ view: borrowing ReadView) throws(StoreError) -> WireError? {
+        let first = write.operations[0]
+        if view.state.loadBits & AppliedState.loadBit(of: first.dataset) != 0, !first.isErasure,
+            try view.ownersLoad(of: first.dataset).state == .exclusive
+        {
+            return .loading
+        }
+        guard let mark = write.mark, mark.isStaged else { return nil }
+        guard view.catalogue.level.knowsLoads, let load = try view.load(mark.load, in: first.dataset, by: writer.principal)
+        else { return WireError(Rejection.unknownLoad) }
+        return try view.firstErased(among: write.operations, in: write.bytes, of: load).map {
+            WireError(Rejection(.erased, operation: $0))
+        }
     }
 
     /// Returns nil if the write is to be proposed whole.
@@ -133,17 +155,27 @@ final class WriteHandler {
             var filtered: Filtered?
             do throws(StoreError) {
                 if let refusal = try loop.gate.refusal(of: writer.probed, view) { return exchange.refuse(refusal) }
+                // A retry of what took effect gets its answer from the session.
+                if let refusal = try earlyRefusal(of: message, by: writer, view),
+                    try view.answer(to: message.sequence, of: message.session, by: exchange.principal) == nil
+                {
+                    return exchange.fail(with: refusal)
+                }
                 if var filter = filter(message, by: writer, from: exchange.connection, view),
                     let outcome = try filter.filter(message.operations, in: message.bytes, view),
                     let unchanged = exchange.gate.admit(outcome, through: filter.plan, view)
                 {
-                    filtered = (outcome.bytes, outcome.omitsRows, unchanged)
+                    if outcome.changed.isEmpty, message.mark?.isStaged == true, !WriteCheck.isOutdated(message, view) {
+                        exchange.gate.send(Written(info: exchange.info(view), index: LogIndex(0)), unchanged)
+                        return exchange.finish()
+                    }
+                    filtered = (outcome, unchanged)
                 }
             } catch { return exchange.refuse(.store(error)) }
             if writer.compares {
                 do throws(ReadRefusal) {
                     let receipt = try exchange.gate.admit(comparing: message, by: writer.principal, &loop.plans, view)
-                    filtered = (nil, false, receipt)
+                    filtered = (nil, receipt)
                 } catch { return exchange.refuse(error) }
             }
             return propose(message, filtered, stream: exchange.stream, by: writer, from: exchange.connection)
@@ -189,14 +221,19 @@ final class WriteHandler {
         // Before the outcome is known: afterwards this error would tell that the value is taken.
         guard !writer.probes || loop.gate.isLogReady else { return connection.fail(stream, .noDisclosureLog) }
         let (session, sequence, describedAt) = (write.session, write.sequence, write.describedAt)
-        let omitsRows = filtered?.omitsRows == true || write.omitsRows
+        let omitsRows = filtered?.outcome?.omitsRows == true || write.omitsRows
+        var mark = write.mark
+        if mark != nil, !loop.store.level.knowsLoads { mark = nil }
+        if let lines = mark?.lines, !lines.isEmpty, let changed = filtered?.outcome?.changed {
+            mark?.lines = changed.isEmpty ? [lines[0]] : changed.map { lines[$0] }
+        }
         func encoded(_ operations: RawSpan) -> [UInt8] {
             WriteCommand.encoded(
                 by: writer.bearer, principal: writer.principal, session: session, sequence: sequence,
                 policyIndex: loop.store.applied.policyIndex, operations: operations, describedAt: describedAt,
-                omitsRows: omitsRows)
+                omitsRows: omitsRows, mark: mark)
         }
-        let command = if let kept = filtered?.operations { encoded(kept.span.bytes) } else { encoded(write.bytes) }
+        let command = if let kept = filtered?.outcome?.bytes { encoded(kept.span.bytes) } else { encoded(write.bytes) }
         proposer.propose(
             ProposedWrite(
                 command: command, connection: connection, stream: stream, writer: writer, opcode: write.opcode,

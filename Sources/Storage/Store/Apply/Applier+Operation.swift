@@ -16,14 +16,34 @@ extension Applier {
         case longKey
         /// The value of this field of `keyFrom` is not the one in the key.
         case contradictsKey(FieldID)
+        /// The key was erased, and the writer is not the owner but reads and writes every record.
+        case barredKey
+
+        /// What the writer is told of a verdict that is neither `change` nor `nothing`.
+        @inline(never)
+        func rejection(of operation: EncodedOperation, at index: Int) -> Rejection {
+            switch self {
+            case .change, .nothing: unreachable("an operation that is taken has no rejection")
+            case let .refused(reason): Rejection(reason, operation: index)
+            case let .violates(violation):
+                Rejection(.schema, operation: index, field: violation.field, rule: violation.rule)
+            case .longKey: .longKey(operation, at: index)
+            case let .contradictsKey(field): Rejection(.invalid, operation: index, field: field, text: KeyRule.refusal)
+            case .barredKey:
+                Rejection(.invalid, operation: index, text: "no import can add this record: ask the dataset's owner")
+            }
+        }
     }
 
     /// Writes nothing to the state. The record of a put or an update is appended to `records`, and what
     /// the operation changes to `pending` and `entries`.
+    ///
+    /// - Parameter isErased: the operation is an import's, and its key was erased. To all but the owner it is then as
+    ///   if there were a record that they are not shown.
     @inline(__always)
     func judge(
         _ operation: EncodedOperation, in bytes: RawSpan, on target: WriteTarget, at entry: LogEntry,
-        _ records: inout [UInt8], _ transaction: borrowing WriteTransaction
+        isErased: Bool, _ records: inout [UInt8], _ transaction: borrowing WriteTransaction
     ) throws(StoreError) -> Verdict {
         let kind = target.plan.kind(of: operation, in: bytes)
         let reach = target.plan.reach(of: kind)
@@ -39,6 +59,11 @@ extension Applier {
 
         let key = RecordKey(target.dataset, bytes.extracting(operation.key))
         let old = try stored(key, target.dataset, transaction)
+        if isErased, operation.kind == .put {
+            if target.plan.isOwner { return .refused(.erased) }
+            if !isBounded, target.readsAll { return .barredKey }
+            if !mayAddAlone, operation.condition == .absent { return .refused(.conflict) }
+        }
         guard mayAddAlone || Self.holds(operation.condition, of: old) else { return .refused(.conflict) }
         if let digest = operation.shownDigest, try Self.shownDigest(of: old, kind, target) != digest {
             return .refused(.conflict)
@@ -80,7 +105,7 @@ extension Applier {
             let new = try Self.view(records.span.bytes.extracting(range), target.dataset)
             // First the new record alone: a writer that may write none like it is not told whether there is one.
             guard target.plan.allows(kind, from: nil, to: new) else { return .refused(.denied) }
-            if old != nil {
+            if old != nil || isErased {
                 guard !mayAddAlone else { return .refused(.conflict) }
                 // One that the writer is not shown is not replaced, whatever it holds.
                 guard isShown, target.plan.allows(kind, from: old, to: new) else { return .refused(.denied) }
@@ -89,8 +114,10 @@ extension Applier {
         if target.takesNotes {
             guard target.takes(key: operation.key, of: old) else { return .longKey }
             let new = records.span.bytes.extracting(range)
-            try note(operation, in: bytes, from: old, to: new, target, at: entry.index)
+            if !isErased { try note(operation, in: bytes, from: old, to: new, target, at: entry.index) }
         }
+        // Its put would replace a hidden record, so a refusal would tell of the erasure.
+        if isErased { return .nothing }
         return .change(Change(dataset: target.dataset, key: operation.key, old: digest, new: range))
     }
 
@@ -162,18 +189,21 @@ extension Applier {
         _ operation: EncodedOperation, in bytes: RawSpan, _ target: WriteTarget, at time: LogTime,
         _ transaction: borrowing WriteTransaction
     ) throws(StoreError) -> FieldID? {
-        guard !target.schema.codeLists.isEmpty else { return nil }
+        guard !target.codeLists.isEmpty else { return nil }
         var last: EncodedOperation.Field?
         while let field = operation.field(after: last, in: bytes) {
             last = field
-            guard !field.isNull, let list = target.schema.codeLists.first(where: { $0.field == field.id })?.list
+            guard !field.isNull, let list = target.codeLists.first(where: { $0.field == field.id })?.list
             else { continue }
             guard field.content.count <= Limits.recordKeyBytes, let codes = catalogue.dataset(list),
                 let record = try stored(RecordKey(list, bytes.extracting(field.content)), list, transaction)
             else { return field.id }
             if AccessPlan.showsEverybody(codes, level: target.level) { continue }
-            let plan = plans.plan(
-                principal: target.plan.principal, dataset: list, in: catalogue, at: time, level: target.level)
+            let plan =
+                target.purpose == .step
+                ? target.plan
+                : plans.plan(
+                    principal: target.plan.principal, dataset: list, in: catalogue, at: time, level: target.level)
             guard let plan, plan.withoutDatasetPause.shows(record) else { return field.id }
         }
         return nil
@@ -209,7 +239,7 @@ extension Applier {
 }
 
 extension Applier.WriteTarget {
-    fileprivate var readsAll: Bool { plan.hidesNothing && plan.actions.contains(.get) }
+    var readsAll: Bool { plan.hidesNothing && plan.actions.contains(.get) }
 
     /// A key that is too long for an index entry is written only where there is a record. To a writer that is not shown
     /// the record there is none, or the answer would tell.

@@ -112,6 +112,7 @@ extension Applier {
             let answer = try Session.answer(stored, to: write.sequence)
         { return answer }
         let outcome = try apply(&transaction)
+        if state.loadBits != 0, case let .rejected(rejection) = outcome, rejection.reason == .loading { return outcome }
         // Any number of 64 bits may come: nothing is added to it.
         session.highest = max(session.highest, write.sequence)
         session.lastUsed = entry.time

@@ -21,7 +21,7 @@ extension Applier {
                 statistics.remove(key: key.span.bytes, value: old.span.bytes)
             }
             if var value {
-                if database == .usage, catalogue.level.checksEverything {
+                if database == .usage || database == .loads, catalogue.level.checksEverything {
                     value = RowChecksum.appended(to: value, key: key)
                 }
                 try transaction.put(databases[database], key, value)

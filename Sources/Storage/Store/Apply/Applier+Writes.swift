@@ -21,12 +21,23 @@ extension Applier {
         let takesNotes: Bool
         /// It has no fields below the level that checks them.
         let keyRule: KeyRule
+        let purpose: Purpose
+        /// The fields whose codes are checked. A load checks those of the dataset's own list in its steps, when earlier
+        /// rows are written, and all others when it stages.
+        let codeLists: [(field: FieldID, list: DatasetID)]
+        /// Whether the dataset has `erasedKeys`; nil until that is needed.
+        @exclusivity(unchecked) var hasErasedKeys: Bool?
+        var erasedKeys: ErasedKeys?
 
-        init(_ plan: AccessPlan, _ dataset: Dataset, _ level: Level, deciding: FieldMask) {
+        enum Purpose { case write, stage, step }
+
+        init(_ plan: AccessPlan, _ dataset: Dataset, _ level: Level, deciding: FieldMask, for purpose: Purpose = .write) {
+            self.purpose = purpose
+            codeLists = dataset.schema.codeLists.filter { purpose == .write || (purpose == .step) == ($0.list == dataset.id) }
             (keepsChanges, self.deciding) = (dataset.keepsChanges, deciding)
             indexes = dataset.indexes.map { IndexKey($0, dataset.schema) }
             keyRule = KeyRule(fields: level.checksKeyParts ? dataset.keyParts : [])
-            takesNotes = dataset.keepsChanges || !dataset.indexes.isEmpty
+            takesNotes = purpose != .stage && (dataset.keepsChanges || !dataset.indexes.isEmpty)
             (self.plan, self.dataset, schema, self.level) = (plan, dataset.id, dataset.schema, level)
         }
     }
@@ -44,8 +55,9 @@ extension Applier {
 
     func apply(_ write: EncodedWrite, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) -> CommandOutcome {
         let (principal, bytes, level) = (write.header.principal, entry.payload.span.bytes, catalogue.level)
+        let purpose: WriteTarget.Purpose = write.mark?.isStaged == true ? .stage : .write
         var target = target
-        if target?.plan.principal != principal || target?.plan.holds(policyIndex: catalogue.policyIndex, at: entry.time) != true {
+        if target?.plan.principal != principal || target?.purpose != purpose || target?.plan.holds(policyIndex: catalogue.policyIndex, at: entry.time) != true {
             target = nil
             guard catalogue.principal(principal)?.active == true else { return .rejected(Rejection(.unauthenticated)) }
         }
@@ -57,6 +69,13 @@ extension Applier {
         guard !write.operations.isEmpty, write.operations.count <= Limits.batchOperations else {
             return .rejected(Rejection(.invalid, text: "a batch has 1 to \(Limits.batchOperations) operations"))
         }
+        var load: Load?
+        if purpose == .stage {
+            switch try self.load(staging: write, transaction) {
+            case let .success(found): load = found
+            case let .failure(refusal): return .rejected(refusal)
+            }
+        }
         var records: [UInt8] = []
         swap(&records, &self.records)
         defer {
@@ -65,14 +84,16 @@ extension Applier {
         }
         var changes: [Change] = []
         changes.reserveCapacity(write.operations.count)
-        var hasErasure: Bool = false
+        var hasErasure: Bool = false, mayReadmit: Bool = false
+        // Puts of erased keys that are dropped, and the owner's deletions that find no record.
+        var (blanks, missed) = ([Int](), [Change]())
         let repeated = Self.firstRepeatedKey(write.operations, in: bytes)
         for (place, operation) in write.operations.enumerated() {
             guard !operation.key.isEmpty, TextRules.isStorable(bytes.extracting(operation.key), at: level) else {
                 return .rejected(Rejection(.invalid, operation: place, text: "a key is 1 to \(Limits.recordKeyBytes) bytes of UTF-8 in NFC"))
             }
             guard place != repeated else { return .rejected(Rejection(.invalid, operation: place, text: "a key stands twice in a batch")) }
-            if target?.dataset != operation.dataset { target = newTarget(operation.dataset, of: principal, at: entry.time) }
+            if target?.dataset != operation.dataset { target = newTarget(operation.dataset, of: principal, at: entry.time, for: purpose) }
             guard let target else { return .rejected(Rejection(.denied, operation: place)) }
             if operation.concernsErasure {
                 if let reason = try objection(to: operation, on: target, at: entry.index, transaction) {
@@ -82,19 +103,25 @@ extension Applier {
             }
             // Releases of the earlier levels stop at such an entry, so query nodes propose none.
             guard operation.shownDigest == nil || level.comparesShownValues else { throw .unknownCommand(entry.index) }
-            switch try judge(operation, in: bytes, on: target, at: entry, &records, transaction) {
-            case let .change(change): changes.append(change)
-            case .nothing: break
-            case let .refused(reason): return .rejected(Rejection(reason, operation: place))
-            case let .violates(violation): return .rejected(Rejection(.schema, operation: place, field: violation.field, rule: violation.rule))
-            case .longKey: return .rejected(.longKey(operation, at: place))
-            case let .contradictsKey(field):
-                return .rejected(Rejection(.invalid, operation: place, field: field, text: KeyRule.refusal))
+            if state.loadBits != 0, try mustWaitForLoad(operation, on: target, transaction) { return .rejected(Rejection(.loading)) }
+            let isErased = try write.mark == nil ? false : isErased(operation, in: bytes, on: target, readmitted: load?.readmitted, transaction)
+            switch try judge(operation, in: bytes, on: target, at: entry, isErased: isErased, &records, transaction) {
+            case let .change(change):
+                changes.append(change)
+                if change.old == nil, target.hasErasedKeys != false { mayReadmit = true }
+            case .nothing where isErased: blanks.append(place)
+            case .nothing:
+                guard state.loadBits != 0, target.plan.isOwner else { break }
+                missed.append(Change(dataset: operation.dataset, key: operation.key, old: nil, new: nil))
+            case let refusal: return .rejected(refusal.rejection(of: operation, at: place))
             }
         }
+        if let load { return try stage(write, blanks: blanks, in: load, at: entry, &transaction) }
         if noted == entry.index, let refusal = try storeNotes(of: write, at: entry, &transaction) { return .rejected(refusal) }
         try carryOut(changes, keys: bytes, records: records.span.bytes, &transaction)
-        if hasErasure { try noteErasures(of: write, at: entry.index, &transaction) }
+        if state.loadBits != 0 { try noteLaterWrites(changes + missed, keys: bytes, at: entry.index, &transaction) }
+        if mayReadmit, level.knowsLoads { try readmit(changes, keys: bytes, by: principal, at: entry.time, &transaction) }
+        if hasErasure { try noteErasures(of: write, at: entry, &transaction) }
         return .written(entry.index)
     }
 
@@ -102,7 +129,7 @@ extension Applier {
     @inline(never)
     private func storeNotes(of write: EncodedWrite, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) -> Rejection? {
         let bytes = entry.payload.span.bytes
-        if let move = try firstDuplicate(keys: bytes, transaction) {
+        if let move = try duplicates(keys: bytes, most: 1, transaction).first {
             return .duplicate(write, at: write.operations.firstIndex { $0.key == move.key } ?? 0, field: move.field, in: bytes)
         }
         try storeEntries(keys: bytes, &transaction)
@@ -111,10 +138,10 @@ extension Applier {
     }
 
     /// Nil if there is no such dataset.
-    private func newTarget(_ id: DatasetID, of principal: PrincipalID, at time: LogTime) -> WriteTarget? {
+    func newTarget(_ id: DatasetID, of principal: PrincipalID, at time: LogTime, for purpose: WriteTarget.Purpose) -> WriteTarget? {
         guard let dataset = catalogue.dataset(id), let plan = plans.plan(principal: principal, dataset: id, in: catalogue, at: time, level: catalogue.level)
         else { return nil }
-        target = WriteTarget(plan, dataset, catalogue.level, deciding: dataset.keepsChanges ? decidingFields(of: dataset) : FieldMask())
+        target = WriteTarget(plan, dataset, catalogue.level, deciding: dataset.keepsChanges ? decidingFields(of: dataset) : FieldMask(), for: purpose)
         return target
     }
 

@@ -11,7 +11,7 @@ final class Applier {
     var catalogue: Catalogue { didSet { lastAdjusted = nil } }
     /// The dataset whose figures were changed last. To ask the catalogue about it would copy that for each entry.
     @exclusivity(unchecked) private var lastAdjusted: (dataset: DatasetID, isDated: Bool)?
-    private(set) var state: AppliedState
+    var state: AppliedState
     let databases: Databases
     /// The newest level whose entries are applied.
     let knownLevel: Level
@@ -53,6 +53,10 @@ final class Applier {
     /// This node's work on a declared index, and whether `StateStore.workOnIndexes` may have something to do.
     var localBuild: LocalBuild?
     var hasLocalWork: Bool
+    /// Whether entries that apply rows of a load have the outcome `loaded`.
+    var reportsLoadedRows: Bool = false
+    /// Rows that loads have applied in this entry, if they are reported.
+    var loadedRows: [WriteOperation] = []
     let makeSortFile: () throws(StoreError) -> SortFile
 
     init(catalogue: Catalogue, state: AppliedState, in generation: Generation, knownLevel: Level) {
@@ -118,6 +122,7 @@ final class Applier {
             // Releases of the earlier levels stop at such an entry.
             guard write.describedAt == LogIndex(0) || catalogue.level.checksDescriptions else { throw .unknownCommand(entry.index) }
             guard !write.omitsRows || catalogue.level.notesOmittedRows else { throw .unknownCommand(entry.index) }
+            guard write.mark == nil || catalogue.level.knowsLoads else { throw .unknownCommand(entry.index) }
             return try applyOnce(write.header, at: entry, &transaction) { transaction throws(StoreError) in
                 guard holds(write.bearer, as: write.header.principal, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
                 return try apply(write, at: entry, &transaction)
@@ -163,6 +168,10 @@ final class Applier {
         case .fence:
             guard catalogue.level.logsFences else { throw .unknownCommand(entry.index) }
             return .written(entry.index)
+        case let .load(command):
+            guard catalogue.level.knowsLoads else { throw .unknownCommand(entry.index) }
+            guard holds(bearer, as: command.principal, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
+            return try apply(command, at: entry, &transaction)
         case let .close(finding): return try close(by: finding, at: entry, &transaction)
         case let .open(last, actor): return try open(through: last, by: actor, at: entry, &transaction)
         case let .openSession(principal):
@@ -218,6 +227,7 @@ final class Applier {
             }
         }
         if let refusal = refusalWhileClosed(of: changed, results) { return .rejected(refusal) }
+        if let refusal = try refusalWhileLoading(of: changed, transaction) { return .rejected(refusal) }
         try store(changed, results, at: entry, &transaction)
         try noteChangedDatasets(results, transaction)
         return .catalogueChanged(answer(results.map(\.summary)))
@@ -291,6 +301,7 @@ final class Applier {
         figures.removeAll { $0.dataset == dataset }
         try delete(&transaction, databases.meta, DatasetStatistics.key(dataset))
         try delete(&transaction, databases.meta, LastErasure.key(dataset))
+        try delete(&transaction, databases.meta, OwnersLoad.key(dataset))
     }
 
     /// Keeps the figures of a dataset whose records the entry at hand changes.

@@ -41,8 +41,11 @@ final class StateWriter: @unchecked Sendable {
     }
 
     /// Applies entries that follow the last one. An outcome for each; nil for those without one. After an error nothing that was applied since the last commit is left.
-    func apply(_ entries: [LogEntry]) throws(StoreError) -> [CommandOutcome?] {
-        try stage { applier, transaction throws(StoreError) in try applier.apply(entries, &transaction) }
+    func apply(_ entries: [LogEntry], reportingLoadedRows: Bool = false) throws(StoreError) -> [CommandOutcome?] {
+        try stage { applier, transaction throws(StoreError) in
+            applier.reportsLoadedRows = reportingLoadedRows
+            return try applier.apply(entries, &transaction)
+        }
     }
 
     /// Runs the body in the open transaction, or in a new one.

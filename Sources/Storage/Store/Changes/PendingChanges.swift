@@ -57,6 +57,15 @@ struct PendingChanges {
         ends.append((target.dataset, bytes.count))
     }
 
+    /// The number of changes that the entry has so far.
+    func count(at index: LogIndex) -> Int { self.index == index ? ends.count : 0 }
+
+    /// Keeps only the first changes.
+    mutating func truncate(to count: Int) {
+        ends.removeLast(ends.count - count)
+        bytes.removeLast(bytes.count - (ends.last?.end ?? 0))
+    }
+
     /// Appends the changes to the database, and counts their rows into its statistics.
     ///
     /// - Returns: the number of rows.

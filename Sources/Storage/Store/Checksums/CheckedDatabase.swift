@@ -9,7 +9,7 @@ import LMDB
 struct CheckedDatabase: Sendable {
     typealias Row = (key: [UInt8], value: [UInt8])
 
-    enum Name: String { case meta, catalogue, sessions, usage }
+    enum Name: String { case meta, catalogue, sessions, usage, loads }
 
     let name: Name
     /// The rows as they are stored.

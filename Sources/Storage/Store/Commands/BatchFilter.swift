@@ -17,6 +17,8 @@ package struct BatchFilter {
         package let unchanged: Int, fields: FieldMask
         /// For `WriteCommand.omitsRows`.
         package let omitsRows: Bool
+        /// The indexes in the batch of the operations that are not unchanged.
+        package let changed: [Int]
     }
 
     /// The writer's rights to the dataset. Operations on other datasets are never unchanged.
@@ -56,23 +58,23 @@ package struct BatchFilter {
     ) throws(StoreError) -> Outcome? {
         // Such a batch is refused, and must not become valid.
         guard Applier.firstRepeatedKey(operations, in: bytes) == nil else { return nil }
-        var kept: [EncodedOperation] = []
+        var changed: [Int] = []
         var fields = FieldMask()
-        for operation in operations {
+        for (index, operation) in operations.enumerated() {
             if try isUnchanged(operation, in: bytes, view) {
                 fields = fields.union(operation.kind == .put ? plan.known : operation.mask(in: bytes))
             } else {
-                kept.append(operation)
+                changed.append(index)
             }
         }
-        let unchanged = operations.count - kept.count
+        let unchanged = operations.count - changed.count
         guard unchanged > 0 else { return nil }
-        if kept.isEmpty { kept = [operations[0]] }
+        let kept = changed.isEmpty ? [operations[0]] : changed.map { operations[$0] }
         var out = ByteWriter()
         out.write(UInt16(kept.count))
         for operation in kept { out.write(raw: bytes.extracting(operation.range)) }
         let omitsRows = kept.count < operations.count
-        return Outcome(bytes: out.bytes, unchanged: unchanged, fields: fields, omitsRows: omitsRows)
+        return Outcome(bytes: out.bytes, unchanged: unchanged, fields: fields, omitsRows: omitsRows, changed: changed)
     }
 
     private mutating func isUnchanged(

@@ -14,7 +14,7 @@ package enum Command: Equatable, Sendable {
     case level(Level, actor: PrincipalID)
     /// Several changes of the catalogue that take effect together or not at all. Above the first level only.
     case catalogueChanges([CatalogueChange], actor: PrincipalID)
-    /// A write, an act, or the opening of a session, by a signed token. Refused unless the bearer still is the principal that the command names, as of its
+    /// A write, a load, an act, or the opening of a session, by a signed token. Refused unless the bearer still is the principal that the command names, as of its
     /// entry. Above the first level only.
     indirect case byToken(Bearer, Command)
     /// A node's hash and sums of its disclosure log. The outcome is `catalogueChanged(["taken": …])`, although the
@@ -44,6 +44,8 @@ package enum Command: Equatable, Sendable {
     case open(through: LogIndex, actor: PrincipalID)
     /// Reserves or gives back shares of daily limits. The outcome is `written`. From `Level.sharesLimits` on.
     case shares(ShareClaims)
+    /// Begins, commits, aborts or advances a load. The outcome is `written`. From `Level.knowsLoads` on.
+    case load(LoadCommand)
 
     package struct Genesis: Equatable, Sendable {
         package var clusterName: String
@@ -82,7 +84,7 @@ package enum Command: Equatable, Sendable {
         guard let kind = CommandKind(rawValue: try reader.readUInt8()) else { throw .invalid(at: 1, "unknown kind of command") }
         guard kind == .byToken else { return (kind, nil) }
         let bearer = try Bearer(from: &reader)
-        guard let own = CommandKind(rawValue: try reader.readUInt8()), own == .write || own == .openSession || own == .act else {
+        guard let own = CommandKind(rawValue: try reader.readUInt8()), own == .write || own == .openSession || own == .act || own == .load else {
             throw .invalid(at: reader.position - 1, "no command that comes by a token")
         }
         return (own, bearer)
@@ -171,6 +173,9 @@ package enum Command: Equatable, Sendable {
         case let .shares(claims):
             head(.shares)
             claims.encode(into: &out)
+        case let .load(load):
+            head(.load)
+            load.encode(into: &out)
         }
     }
 
@@ -192,7 +197,8 @@ package enum Command: Equatable, Sendable {
     var need: Need {
         switch self {
         case let .byToken(_, command): command.need
-        case let .write(write): write.operations.allSatisfy { $0.kind == .delete } ? .urgent : .patient
+        case let .write(write): write.operations.allSatisfy { $0.kind == .delete } && write.mark?.isStaged != true ? .urgent : .patient
+        case let .load(load): load.action == .verb(.abort) || load.action == .clear ? .urgent : .patient
         case let .openSession(principal): .session(principal)
         case let .catalogue(command): Self.isUrgent(command.change) ? .urgent : .patient
         case let .catalogueChanges(changes, _): changes.allSatisfy(Self.isUrgent) ? .urgent : .patient
@@ -214,6 +220,7 @@ package enum Command: Equatable, Sendable {
                 // It may take a whole build, so it counts as much as any entry can.
                 return Limits.batchOperations
             }
+            if kind == .load { return Int(try LoadCommand(from: &reader).appliedRows) }
             guard kind == .write else { return kind == .indexStep || kind == .indexHint ? Limits.indexStepRecords : 1 }
             _ = try WriteHeader(from: &reader)
             return Int(try reader.readUInt16())
@@ -259,6 +266,7 @@ package enum Command: Equatable, Sendable {
             case .open:
                 let actor = PrincipalID(try reader.readUInt32())
                 command = .open(through: LogIndex(try reader.readUInt64()), actor: actor)
+            case .load: command = .load(try LoadCommand(from: &reader))
             case .shares: command = .shares(try ShareClaims(from: &reader))
             case .byToken: throw .invalid(at: 1, "unknown kind of command")
             }

@@ -7,7 +7,7 @@ package enum CommandKind: UInt8, Sendable {
     case byToken
     case mark, indexStep, act
     case gaps = 14
-    case indexHint, fence, shares, close, open
+    case indexHint, fence, shares, close, open, load
 
     /// What a command can change of the things that a read shows.
     package enum Effect: Sendable {
@@ -15,6 +15,8 @@ package enum CommandKind: UInt8, Sendable {
         case nothing
         /// The records that it names.
         case records
+        /// Any record of the dataset that it names.
+        case dataset
         /// The catalogue, and so who may see any record.
         case rights
         /// Any record, but no right of anybody.
@@ -25,6 +27,7 @@ package enum CommandKind: UInt8, Sendable {
         switch self {
         case .openSession, .mark, .gaps, .indexStep, .indexHint, .fence, .shares: .nothing
         case .write: .records
+        case .load: .dataset
         case .catalogue, .catalogueChanges, .act, .byToken, .close, .open: .rights
         case .genesis, .level: .anyRecord
         }

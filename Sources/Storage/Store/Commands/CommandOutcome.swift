@@ -10,6 +10,8 @@ package enum CommandOutcome: Equatable, Sendable {
     /// The catalogue was changed, or needed no change; what `kho` shows.
     case catalogueChanged(Document)
     case rejected(Rejection)
+    /// In place of `written`, for a replay that has asked which rows of a load an entry applies.
+    case loaded(LoadedRows)
 
     // Layout: kind u8, then: 1 index u64; 2 session u64; 3 document; 4 rejection.
 
@@ -18,6 +20,7 @@ package enum CommandOutcome: Equatable, Sendable {
         case let .written(index):
             out.write(UInt8(1))
             out.write(index.rawValue)
+        case let .loaded(rows): CommandOutcome.written(rows.index).encode(into: &out)
         case let .sessionOpened(session):
             out.write(UInt8(2))
             out.write(session.rawValue)
@@ -48,7 +51,7 @@ package enum CommandOutcome: Equatable, Sendable {
 }
 
 /// Why a command had no effect. Says nothing of what the principal may not see.
-package struct Rejection: Equatable, Sendable {
+package struct Rejection: Error, Equatable, Sendable {
     package enum Reason: UInt8, Sendable {
         /// No such principal, or no longer.
         case unauthenticated = 1
@@ -80,6 +83,14 @@ package struct Rejection: Equatable, Sendable {
         case erasedSince = 14
         /// The cluster is closed, and the write is no erasure.
         case closed = 15
+        /// A load of the dataset is being applied. A session does not store this answer, so a retry can succeed.
+        case loading = 16
+        /// The load is unknown or has ended, or what it relies on has changed. The text says which.
+        case loadOutdated = 17
+        /// A row of the owner's import has a key that was erased.
+        case erased = 18
+        /// The writer's loads would have more staged bytes than their limit.
+        case loadTooLarge = 19
     }
 
     package var reason: Reason

@@ -15,19 +15,20 @@ import Synchronization
 package final class TouchedRecords: @unchecked Sendable {
     private static let keySlots = 1 << 18
     private static let datasetSlots = 1 << 8
-    /// Those of keys, then those of datasets.
+    private static let allSlots = keySlots + 2 * datasetSlots
+    /// Those of keys, then those of datasets, then those of datasets whose every record may be touched.
     private let slots: UnsafeMutablePointer<Atomic<UInt64>>
     /// The newest entry that may touch any record, or what may be seen of it.
     private let everything = Atomic<UInt64>(0)
     private let milliseconds = Atomic<Int64>(.min)
 
     package init() {
-        slots = .allocate(capacity: Self.keySlots + Self.datasetSlots)
-        for place in 0..<Self.keySlots + Self.datasetSlots { (slots + place).initialize(to: Atomic(0)) }
+        slots = .allocate(capacity: Self.allSlots)
+        for place in 0..<Self.allSlots { (slots + place).initialize(to: Atomic(0)) }
     }
 
     deinit {
-        slots.deinitialize(count: Self.keySlots + Self.datasetSlots)
+        slots.deinitialize(count: Self.allSlots)
         slots.deallocate()
     }
 
@@ -50,6 +51,11 @@ package final class TouchedRecords: @unchecked Sendable {
             switch try Command.readHead(&reader).kind.effect {
             case .nothing: return true
             case .records: try noteWrite(&reader, at: index)
+            case .dataset:
+                let load = try LoadCommand(from: &reader)
+                guard load.appliedRows > 0 || load.action.isCommit else { return true }
+                raise(slots[Self.slot(of: load.dataset)], to: index.rawValue)
+                raise(slots[Self.slot(of: load.dataset) + Self.datasetSlots], to: index.rawValue)
             case .rights, .anyRecord: return false
             }
             return reader.isAtEnd
@@ -60,7 +66,8 @@ package final class TouchedRecords: @unchecked Sendable {
     /// Of each operation dataset and key; values are passed over by their lengths.
     private func noteWrite(_ reader: inout ByteReader, at index: LogIndex) throws(DecodingError) {
         _ = try WriteHeader(from: &reader)
-        for _ in 0..<(try reader.readCount16(minimumSize: 10)) {
+        let count = try reader.readCount16(minimumSize: 10)
+        for _ in 0..<count {
             _ = try reader.readUInt8()
             let dataset = DatasetID(try reader.readUInt32())
             let length = Int(try reader.readUInt16())
@@ -71,7 +78,7 @@ package final class TouchedRecords: @unchecked Sendable {
             raise(slots[Self.slot(of: dataset)], to: index.rawValue)
             try reader.skipConditionAndFields()
         }
-        _ = try reader.readWriteTrailer()
+        _ = try reader.readWriteTrailer(operations: count)
     }
 
     /// One thread writes.
@@ -85,7 +92,8 @@ package final class TouchedRecords: @unchecked Sendable {
     package func newest(_ dataset: DatasetID, _ key: RawSpan) -> LogIndex {
         let (first, second) = Self.slots(of: key, in: dataset)
         let touched = min(slots[first].load(ordering: .relaxed), slots[second].load(ordering: .relaxed))
-        return LogIndex(max(touched, everything.load(ordering: .relaxed)))
+        let loaded = slots[Self.slot(of: dataset) + Self.datasetSlots].load(ordering: .relaxed)
+        return LogIndex(max(max(touched, loaded), everything.load(ordering: .relaxed)))
     }
 
     /// No entry after this one touches a record of the dataset, or what decides who may see them.

@@ -29,16 +29,31 @@ extension ByteReader {
         }
     }
 
-    /// What may follow the operations of a write: `describedAt` u64 unless it is 0, then the byte 1 if `omitsRows`.
-    mutating func readWriteTrailer() throws(DecodingError) -> (describedAt: LogIndex, omitsRows: Bool) {
-        var index: UInt64 = 0
-        if remaining > 1 {
-            index = try readUInt64()
-            guard index != 0 else { throw .invalid(at: position - 8, "a write is described at 0") }
+    /// What may follow the operations of a write: `describedAt` u64, then flags u8 (1 `omitsRows`, 2 a mark), then the
+    /// `ImportMark`. Without a mark, a number that is 0 is left out.
+    mutating func readWriteTrailer(operations: Int) throws(DecodingError) -> (
+        describedAt: LogIndex, omitsRows: Bool, mark: ImportMark?
+    ) {
+        let hasIndex = remaining > 1
+        let index = hasIndex ? try readUInt64() : 0
+        let hasFlags = !isAtEnd
+        let flags = hasFlags ? try readUInt8() : 0
+        guard !hasFlags || (1...3).contains(flags) else { throw .invalid(at: position - 1, "unknown flags of a write") }
+        guard flags & 2 == 0 else {
+            return (LogIndex(index), flags & 1 != 0, try ImportMark(from: &self, operations: operations))
         }
-        guard !isAtEnd else { return (LogIndex(index), false) }
-        guard try readUInt8() == 1 else { throw .invalid(at: position - 1, "unknown flags of a write") }
-        return (LogIndex(index), true)
+        guard !hasIndex || index != 0 else { throw .invalid(at: position - 8, "a write is described at 0") }
+        return (LogIndex(index), hasFlags, nil)
+    }
+}
+
+extension ByteWriter {
+    /// See `ByteReader.readWriteTrailer`.
+    fileprivate mutating func writeTrailer(_ describedAt: LogIndex, _ omitsRows: Bool, _ mark: ImportMark?) {
+        if describedAt != LogIndex(0) || mark != nil { write(describedAt.rawValue) }
+        guard omitsRows || mark != nil else { return }
+        write(UInt8((omitsRows ? 1 : 0) | (mark == nil ? 0 : 2)))
+        mark?.encode(into: &self)
     }
 }
 
@@ -50,6 +65,7 @@ struct EncodedWrite {
     let operations: [EncodedOperation]
     let describedAt: LogIndex
     let omitsRows: Bool
+    let mark: ImportMark?
 
     /// Nil if the command is no write, or malformed.
     init?(_ command: [UInt8]) {
@@ -60,7 +76,7 @@ struct EncodedWrite {
             bearer = head.bearer
             header = try WriteHeader(from: &reader)
             operations = try EncodedOperation.readAll(from: &reader)
-            (describedAt, omitsRows) = try reader.readWriteTrailer()
+            (describedAt, omitsRows, mark) = try reader.readWriteTrailer(operations: operations.count)
             guard reader.isAtEnd else { return nil }
         } catch { return nil }
     }
@@ -81,6 +97,8 @@ package struct WriteCommand: Equatable, Sendable {
     package var describedAt = LogIndex(0)
     /// Whether the batch had further operations, which changed nothing. Only where `Level.notesOmittedRows`.
     package var omitsRows: Bool = false
+    /// Nil unless the operations are rows of an import. Only where `Level.knowsLoads`.
+    package var mark: ImportMark?
 
     package init(principal: PrincipalID, session: SessionID, sequence: UInt64, policyIndex: LogIndex, operations: [WriteOperation]) {
         self.principal = principal
@@ -97,8 +115,7 @@ package struct WriteCommand: Equatable, Sendable {
         out.write(policyIndex.rawValue)
         out.write(UInt16(operations.count))
         for operation in operations { operation.encode(into: &out) }
-        if describedAt != LogIndex(0) { out.write(describedAt.rawValue) }
-        if omitsRows { out.write(UInt8(1)) }
+        out.writeTrailer(describedAt, omitsRows, mark)
     }
 
     /// The command of such a write (`Command.write`), its operations encoded already: their count u16, then each as `WriteOperation` is laid out.
@@ -106,17 +123,16 @@ package struct WriteCommand: Equatable, Sendable {
     /// - Parameter bearer: whose token it comes by.
     package static func encoded(
         by bearer: Bearer? = nil, principal: PrincipalID, session: SessionID, sequence: UInt64, policyIndex: LogIndex, operations: RawSpan,
-        describedAt: LogIndex = LogIndex(0), omitsRows: Bool = false
+        describedAt: LogIndex = LogIndex(0), omitsRows: Bool = false, mark: ImportMark? = nil
     ) -> [UInt8] {
-        var out = ByteWriter(capacity: 64 + operations.byteCount)
+        var out = ByteWriter(capacity: 64 + operations.byteCount + 4 * (mark?.lines.count ?? 0))
         Command.writeHead(.write, by: bearer, into: &out)
         out.write(principal.rawValue)
         out.write(session.rawValue)
         out.write(sequence)
         out.write(policyIndex.rawValue)
         out.write(raw: operations)
-        if describedAt != LogIndex(0) { out.write(describedAt.rawValue) }
-        if omitsRows { out.write(UInt8(1)) }
+        out.writeTrailer(describedAt, omitsRows, mark)
         return out.bytes
     }
 
@@ -125,6 +141,6 @@ package struct WriteCommand: Equatable, Sendable {
         (principal, session, sequence, policyIndex) = (header.principal, header.session, header.sequence, header.policyIndex)
         operations = []
         for _ in 0..<(try reader.readCount16(minimumSize: 10)) { operations.append(try WriteOperation(from: &reader)) }
-        (describedAt, omitsRows) = try reader.readWriteTrailer()
+        (describedAt, omitsRows, mark) = try reader.readWriteTrailer(operations: operations.count)
     }
 }

@@ -19,15 +19,20 @@ struct Databases: Sendable {
     /// dataset u32, then the record's key → record.
     var records: Database
     /// One for each `SummedDatabase`. Inline, since every read copies this value.
-    private var summed: InlineArray<3, Database>
+    private var summed: InlineArray<4, Database>
+    /// Whether opening has created `loads`, by a transaction of its own.
+    private(set) var hasNewLoads: Bool = false
 
     subscript(database: SummedDatabase) -> Database { summed[database.rawValue] }
 
     /// Marks of the disclosure logs, and their sums.
     var usage: CheckedDatabase { CheckedDatabase(.usage, self[.usage], meta: meta.unchecked) }
 
+    /// Loads with their staged rows, and the digests of erased keys (`LoadKey`).
+    var loads: CheckedDatabase { CheckedDatabase(.loads, self[.loads], meta: meta.unchecked) }
+
     /// All but those whose rows have checksums in their own formats: records, changes and indexes.
-    var checked: [CheckedDatabase] { [meta, catalogue, sessions, usage] }
+    var checked: [CheckedDatabase] { [meta, catalogue, sessions, usage, loads] }
 
     /// Reads every row of these, and throws the damage that it finds.
     func verifyCheckedRows(_ transaction: borrowing some ReadableTransaction & ~Copyable) throws(StoreError) {
@@ -36,7 +41,7 @@ struct Databases: Sendable {
 
     /// In the order of a snapshot.
     var all: [Database] { [meta.unchecked, catalogue.unchecked, sessions.unchecked, records] + SummedDatabase.allCases.map { self[$0] } }
-    static let names: [StaticString] = ["meta", "catalogue", "sessions", recordsName, "usage", changesName, indexesName]
+    static let names: [StaticString] = ["meta", "catalogue", "sessions", recordsName, "usage", changesName, indexesName, "loads"]
     static let count = 4 + SummedDatabase.allCases.count
     /// Where the records stand in it.
     static let recordsPlace = 3
@@ -53,7 +58,11 @@ struct Databases: Sendable {
         // Made if they are missing. Releases that do not know them leave them alone.
         summed = InlineArray(repeating: records)
         for database in SummedDatabase.allCases {
-            summed[database.rawValue] = try lmdb { () throws(LMDBError) in try environment.openDatabase(database.name) }
+            do throws(LMDBError) {
+                let before = try environment.lastTransaction()
+                summed[database.rawValue] = try environment.openDatabase(database.name)
+                if database == .loads { hasNewLoads = try environment.lastTransaction() != before }
+            } catch { throw .environment(error) }
         }
     }
 }
@@ -143,7 +152,8 @@ final class Generation: @unchecked Sendable {
     private func expect(_ checkpoint: Checkpoint) throws(StoreError) {
         let reader = try lmdb { [environment] () throws(LMDBError) in try Reader(environment) }
         // A database whose name is damaged has just been created again, empty. Only older states may lack one.
-        let isComplete = reader.transaction.id == checkpoint.transaction || !checkpoint.level.checksEverything
+        let added: UInt64 = databases.hasNewLoads && !checkpoint.level.knowsLoads ? 1 : 0
+        let isComplete = reader.transaction.id == checkpoint.transaction + added || !checkpoint.level.checksEverything
         guard isComplete, try AppliedState.readLevel(reader.transaction, databases) == checkpoint.level,
             try AppliedState.read(reader.transaction, databases).position == checkpoint.applied
         else { throw .otherRows(in: dataFile) }

@@ -7,7 +7,7 @@ import LMDB
 /// never written has no entry in `meta`: it adds nothing to a state's digest or snapshot, whatever the level. A further
 /// one needs a case at the end, and an element in `Databases.summed` and `Databases.names`.
 enum SummedDatabase: Int, CaseIterable {
-    case usage, changes, indexes
+    case usage, changes, indexes, loads
 
     /// The database's name in LMDB and in `meta`.
     var name: String { "\(treeName)" }

@@ -20,13 +20,16 @@ extension Applier {
         return try LastErasure.index(in: row) > known ? .erasedSince : nil
     }
 
-    /// Writes `LastErasure` for a batch that is taken.
+    /// Writes `LastErasure` for a batch that is taken, and keeps its keys out of loads.
     @inline(never)
     func noteErasures(
-        of write: EncodedWrite, at index: LogIndex, _ transaction: inout WriteTransaction
+        of write: EncodedWrite, at entry: LogEntry, _ transaction: inout WriteTransaction
     ) throws(StoreError) {
-        for operation in write.operations where operation.isErasure {
-            try put(&transaction, databases.meta, LastErasure.key(operation.dataset), LastErasure.encoded(index))
+        let erasures = write.operations.filter(\.isErasure)
+        for id in Set(erasures.map(\.dataset)).sorted() {
+            try put(&transaction, databases.meta, LastErasure.key(id), LastErasure.encoded(entry.index))
+            let keys = erasures.filter { $0.dataset == id }.map { Array(entry.payload[$0.key]) }
+            try bar(keys, of: id, at: entry.time, &transaction)
         }
     }
 
@@ -43,6 +46,7 @@ extension Applier {
             try carryOut([change], keys: key.span.bytes, records: RawSpan(), &transaction)
             count += 1
         }
+        try bar(keys, of: id, at: state.time, &transaction)
         return count
     }
 

@@ -4,14 +4,14 @@ import Records
 
 /// Keeps the entries of the records that a batch writes, as far as each index is built, and keeps unique columns unique.
 extension Applier {
-    /// The first move that leaves a record with new unique values which another record has after the batch.
+    /// The first moves that leave a record with new unique values which another record has after the batch.
     ///
     /// A declared index checks nothing. Below level 8, a build knows the records that it has reached and the batch's.
     ///
     /// - Parameter keys: the log entry.
-    func firstDuplicate(
-        keys: RawSpan, _ transaction: borrowing WriteTransaction
-    ) throws(StoreError) -> PendingEntries.Move? {
+    func duplicates(
+        keys: RawSpan, most: Int, _ transaction: borrowing WriteTransaction
+    ) throws(StoreError) -> [PendingEntries.Move] {
         let bytes = entries.bytes
         // By the unique beginning of keys. They are only looked up, so their order decides nothing.
         var leaving: [ArraySlice<UInt8>: Int] = [:], taken: Set<ArraySlice<UInt8>> = []
@@ -25,14 +25,18 @@ extension Applier {
             guard !old.isEmpty, move.key.count <= Limits.indexedKeyBytes else { continue }
             if try hasOldEntry(move, keys: keys, at: position, transaction) { leaving[bytes[old], default: 0] += 1 }
         }
-        for (move, unique) in arriving {
-            guard taken.insert(bytes[unique]).inserted else { return move }
+        var found: [PendingEntries.Move] = []
+        for (move, unique) in arriving where found.count < most {
+            guard taken.insert(bytes[unique]).inserted else {
+                found.append(move)
+                continue
+            }
             let left = leaving[bytes[unique]] ?? 0
             let holders = try IndexEntries.count(
                 beginningWith: bytes.span.bytes.extracting(unique), most: left + 1, transaction, databases)
-            if holders > left { return move }
+            if holders > left { found.append(move) }
         }
-        return nil
+        return found
     }
 
     /// Carries out the moves of a batch that is taken.

@@ -39,7 +39,9 @@ package struct CostModel: Sendable {
         var all: Int = try transaction.bytes(.freePages)
         for database in databases.all { all += try transaction.bytes(database) }
         dataBytes = all
-        migratedBytes = try all - (records.pages + indexes.pages) * pageBytes - transaction.bytes(databases[.changes])
+        migratedBytes =
+            try all - (records.pages + indexes.pages) * pageBytes - transaction.bytes(databases[.changes])
+            - transaction.bytes(databases[.loads])
         isPlain = records.overflowPages == 0 && !kept.value.hasIndexes
     }
 
@@ -75,8 +77,28 @@ package struct CostModel: Sendable {
         case let .indexHint(hint):
             guard let (dataset, index) = catalogue.index(hint.index) else { return SpaceCost() }
             return cost(ofEntries: hint.keys.count, in: index, dataset.schema)
+        case let .byToken(_, inner): return cost(of: inner)
+        case let .load(load): return cost(of: load)
         default: return SpaceCost()
         }
+    }
+
+    /// A step costs what a batch of its rows does. A commit that needs steps is admitted only with room for all of
+    /// them. That is an estimate, since each step is admitted again.
+    private func cost(of load: LoadCommand) -> SpaceCost {
+        guard load.action != .clear else { return SpaceCost(copiedBytes: Self.clearingBytes) }
+        guard let dataset = catalogue.dataset(load.dataset) else { return SpaceCost() }
+        let (rows, bytes) = (Int(clamping: load.rows), Int(clamping: load.bytes))
+        guard load.appliedRows > 0 else {
+            return SpaceCost(addedBytes: bytes + rows * (1 + dataset.indexes.count) * Self.operationBytes / 2)
+        }
+        let entries = rows * dataset.indexes.count
+        let entryBytes = dataset.indexes.reduce(0) { $0 + Self.entryBytes($1, dataset.schema) }
+        let values = SpaceCost(
+            addedBytes: Self.fillFactor * (bytes + rows * (Self.operationBytes + entryBytes)),
+            copiedBytes: min(rows * dataset.schema.recordBytesMax, records.overflowPages * pageBytes))
+        return values + cost(in: records, touched: rows, inserted: rows)
+            + cost(in: indexes, touched: 2 * entries, inserted: entries)
     }
 
     private func cost(ofEntries count: Int, in index: IndexDefinition, _ schema: Schema) -> SpaceCost {

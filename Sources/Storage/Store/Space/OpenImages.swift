@@ -20,6 +20,8 @@ final class OpenImages: Sendable {
     private let images = Mutex<[Image]>([])
     /// The size of a rewrite's copy, until that is in force or removed.
     let copyBytes = Atomic<Int>(0)
+    /// The number of `ExportMoment`s.
+    let moments: Atomic<Int> = Atomic(0)
 
     func add(_ source: SnapshotSource, writtenBytes: Int) {
         let dataBytes: Int = source.generation.databases.all.reduce(0) {

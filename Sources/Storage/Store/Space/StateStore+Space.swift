@@ -39,11 +39,14 @@ extension StateStore {
     package var releasedBytes: Int { freeBytes(before: Self.oldestSnapshot(open.generation)) ?? 0 }
 
     /// Whether writing that can wait should, since a long reader would make the file grow by all of it. Beside an
-    /// image, half of the data's size may be written.
+    /// image, half of the data's size may be written. A load cannot wait, since readers wait for it, and nothing waits for
+    /// an export.
     package var isHeldByReader: Bool {
+        guard applied.loadBits == 0 else { return false }
         let generation: Generation = open.generation
         guard let image = images.oldest(of: generation) else {
-            return Self.oldestSnapshot(generation) < generation.pinnedTransaction
+            return images.moments.load(ordering: .relaxed) == 0
+                && Self.oldestSnapshot(generation) < generation.pinnedTransaction
         }
         return writtenBytes - image.writtenBytes + Self.stepsInFlightBytes > image.dataBytes / 2
     }

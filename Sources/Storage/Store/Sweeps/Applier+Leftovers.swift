@@ -16,6 +16,10 @@ extension Applier {
         guard catalogue.level.sweepsDeletedData else { return }
         try writeSessions(&transaction)
         _ = try endIdle(at: time, &transaction)
+        if catalogue.level.knowsLoads {
+            try expireLoads(at: time, &transaction)
+            try expireErasedKeys(at: time, &transaction)
+        }
 
         try writeStatuses(&transaction)
         for (index, status) in try IndexStatus.readAll(transaction, databases) where !status.cursor.isEmpty {

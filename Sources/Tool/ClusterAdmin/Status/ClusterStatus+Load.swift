@@ -45,14 +45,18 @@ extension ClusterStatus {
                 ? "no state and no disk is \(Self.fullPercent) % full" : findings.joined(separator: ", "))
     }
 
-    /// Says how full a node's map is. Stored changes or indexes are named if they take a quarter of the state.
+    /// Says how full a node's map is. Stored changes, indexes or loads are named if they take a quarter of the state.
     private static func filling(of node: Node, percent: Int) -> String {
         let space = node.replica?.space ?? NodeStatus.Space()
-        let (changes, indexes) = (space.changeBytes ?? 0, space.indexBytes ?? 0)
-        guard max(changes, indexes) > space.stateBytes / 4, space.stateLimitBytes > 0 else {
+        let (changes, indexes, loads) = (space.changeBytes ?? 0, space.indexBytes ?? 0, space.loadBytes ?? 0)
+        guard max(changes, indexes, loads) > space.stateBytes / 4, space.stateLimitBytes > 0 else {
             return "\(node.name) has filled \(percent) % of [storage] map_size"
         }
-        let part = max(changes, indexes) * 100 / space.stateLimitBytes
+        let part = max(changes, indexes, loads) * 100 / space.stateLimitBytes
+        guard loads <= max(changes, indexes) else {
+            return
+                "\(node.name) has filled \(percent) % of [storage] map_size, \(part) % with the rows of unfinished imports"
+        }
         guard changes >= indexes else {
             return "\(node.name) has filled \(percent) % of [storage] map_size, \(part) % with indexes"
         }

@@ -13,10 +13,10 @@ import Undo
 /// `kho dataset undo`
 struct DatasetUndo: AsyncParsableCommand {
     static let configuration: CommandConfiguration = .init(
-        commandName: "undo", abstract: "Undo the writes of a period, and keep later ones.",
+        commandName: "undo", abstract: "Undo a load or the writes of a period, and keep later ones.",
         discussion: """
             Needs the archive, the backup key and a certificate of the dataset's owner. kho import and kho archive \
-            writes print the log indexes. Without --until, the period lasts until now. If several principals wrote \
+            writes print the numbers of loads, and log indexes. Without --until, the period lasts until now. If several principals wrote \
             in it, --by or --all-writers is needed.
 
             Without --since, it lists the runs of writes of the last 24 hours, and asks which one to undo.
@@ -27,6 +27,8 @@ struct DatasetUndo: AsyncParsableCommand {
 
     @Argument(help: "Dataset code.")
     var dataset: String
+    @Option(help: ArgumentHelp("Undo this load, in place of a period.", valueName: "number"))
+    var load: UInt64?
     @Option(help: ArgumentHelp("Log index or time of the first write.", valueName: "moment"))
     var since: String?
     @Option(help: ArgumentHelp("Log index or time of the last write (default: now).", valueName: "moment"))
@@ -62,9 +64,9 @@ struct DatasetUndo: AsyncParsableCommand {
     @OptionGroup var context: ContextOptions
 
     func run() async throws {
-        try DisclosureCommand.refuseRepeats(of: ["--since", "--until", "--by"])
+        try DisclosureCommand.refuseRepeats(of: ["--load", "--since", "--until", "--by"])
         let period = try givenPeriod()
-        period?.tell()
+        if load == nil { period?.tell() }
         let reach: Reach = .init(
             endpoints: ReachOptions.split(endpoints), certificate: identity.cert, key: identity.certKey,
             ca: identity.ca)
@@ -102,6 +104,12 @@ struct DatasetUndo: AsyncParsableCommand {
 
     /// Nil if a person is to choose a run.
     private func givenPeriod() throws(CommandError) -> WritePeriod? {
+        if let load {
+            guard since == nil, until == nil, by == nil, !allWriters, load > 0 else {
+                throw .usage("--load takes the number of a load, and excludes --since, --until, --by and --all-writers")
+            }
+            return WritePeriod(since: .index(LogIndex(load)))
+        }
         if allWriters, by != nil || since == nil { throw .usage("--all-writers needs --since, and excludes --by") }
         if let since { return try WritePeriod(since: since, until: until) }
         guard until == nil, Confirmation.isPossible else {
@@ -116,6 +124,7 @@ struct DatasetUndo: AsyncParsableCommand {
         if let period {
             var request = UndoRequest(period, by: by, patience: timeout.duration, trustsArchive: trustArchive)
             request.takesAllWriters = allWriters
+            request.load = load.map { LogIndex($0) }
             return request
         }
         // Refused before anybody is asked.

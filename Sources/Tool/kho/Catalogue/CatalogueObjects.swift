@@ -134,7 +134,8 @@ struct DatasetCommand: ParsableCommand {
         commandName: "dataset", abstract: "Manage datasets: owner, class and schema.",
         subcommands: [
             ListObjects<DatasetNoun>.self, ShowObject<DatasetNoun>.self, ApplyObjects<DatasetNoun>.self, DeleteObject<DatasetNoun>.self, DatasetOpenAPI.self,
-            DatasetInfer.self, DatasetCheck.self, Review.self, Confirm.self, Pause.self, DatasetUndo.self,
+            DatasetInfer.self, DatasetCheck.self, Review.self, Confirm.self, Pause.self, DatasetOutcome.self,
+            DatasetUndo.self,
         ])
 }
 

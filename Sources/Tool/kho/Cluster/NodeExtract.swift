@@ -87,6 +87,7 @@ extension NodeCommand {
             let state = try sealed.copy(key: key, in: folder)
             let removals = try replaying { () throws(ReplayError) in try state.erase(erasures) }
             let erased = try erasures.admit(removals.filter { $0.dataset == dataset }, in: former.id, force: force)
+            try replaying { () throws(ReplayError) in try state.finishLoads(of: dataset) }
             let records = try told { () throws(RestoreError) in try BackupRecords(state, dataset: dataset) }
             try check(records, knowsErasures: archives.reachesSource)
             erasures.tell(erased: erased, at: records.level)
@@ -151,15 +152,23 @@ extension NodeCommand {
             }
             let erased: Int = try found.erase(erasures, in: replay, dataset: described.code, force: force)
             erasures.tell(erased: erased, at: catalogue.level)
+            let knowsErasures = found.cluster.hasPieces(reaching: replay.position)
+            var staged: [WriteOperation] = []
             let records: BackupRecords = try replaying { () throws(ReplayError) in
-                try BackupRecords(replay, dataset: described)
+                try replay.state.finishLoads(of: described.code)
+                try replay.read { view throws(StoreError) in
+                    if fields != nil { try view.forEachStagedRow(of: described.id) { staged.append($0) } }
+                }
+                return try BackupRecords(replay, dataset: described)
             }
-            try check(records, knowsErasures: found.cluster.hasPieces(reaching: replay.position))
+            try check(records, knowsErasures: knowsErasures)
             var later: LaterWrites?
             if fields != nil {
                 later = try replaying { () throws(ReplayError) -> LaterWrites in
                     try LaterWrites(to: described.id, after: found.index, in: found.cluster, passesFaults: force)
                 }
+                // Their load may have been committed later.
+                for operation in staged { later?.add(operation) }
             }
             StandardStreams.note(.relayed(NodeCommand.heading(data: found.index, replay.position.time.milliseconds)))
             // The state stays readable through its map, and a closed pipe ends the process without leaving it.

@@ -59,6 +59,7 @@ extension HelpExamples {
         kho dataset pause shops --from $day --until $day --reason Maintenance
         kho dataset pause shops --cancel
         """,
+        "dataset outcome": "kho dataset outcome shops 1204",
         "dataset undo": """
         kho dataset undo shops --since 10m --dry-run
         kho dataset undo shops --since 10m --change-at-most 100

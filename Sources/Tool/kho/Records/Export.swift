@@ -29,9 +29,9 @@ struct ExportCommand: AsyncParsableCommand {
             In CSV, a text that a spreadsheet could run gets an apostrophe, unless you give --exact. With --bom or \
             --separator ';' every text that begins with =, +, - or @ gets one. kho import removes it.
 
-            The right to scan is needed; an agreement for export alone is not enough. A record that changes during the \
-            export is written as it was before or after the change. The progress is kept in FILE.kho-export, for \
-            --resume; the export of a workbook starts again.
+            The right to scan is needed; an agreement for export alone is not enough. All records are of one moment, \
+            except that those which are erased meanwhile are left out. The progress is kept in FILE.kho-export, for \
+            --resume. A resumed export ends with 2 unless the dataset is known to be unchanged, and a workbook starts again.
 
             An earlier file is replaced only when the export is complete. Until then the records are in FILE.kho-part.
             """)
@@ -76,6 +76,16 @@ struct ExportCommand: AsyncParsableCommand {
         try transfer.protect(from: file)
         let client = try await transfer.client()
         defer { client.close() }
+        for attempt in 1... {
+            if try await export(format, dialect, by: client, mayRepeat: attempt < Self.attemptsMax) { return }
+            StandardStreams.note("the export begins again, since the node has lost its snapshot")
+        }
+    }
+
+    private static let attemptsMax: Int = 3
+
+    /// Returns false if the file should be begun again.
+    private func export(_ format: ExportFormat, _ dialect: CSVDialect, by client: KhoClient, mayRepeat: Bool) async throws -> Bool {
         let dataset = try await client.dataset(named: dataset, context: disclosure.context)
         let (filter, named) = try await client.checking(dataset.code, disclosure.context) { () throws(CommandError) in
             (self.filter.isEmpty ? "" : try dataset.filter(self.filter), try dataset.fields(named: fields))
@@ -91,6 +101,7 @@ struct ExportCommand: AsyncParsableCommand {
             filter: filter, fields: chosen.map(\.name).joined(separator: ","))
         var output = try ExportFile.open(file, format == .xlsx ? nil : query, resuming: resume)
         let last = output.lastKey
+        output.stamp = last == nil ? Self.stamp(of: dataset) : output.stamp
         // By its token an export goes on only with the same rights. The state of release 0.4.0 has none.
         let selection = Selection(from: output.token.isEmpty ? last ?? [] : [], filter: filter)
         let old = output.records
@@ -101,7 +112,8 @@ struct ExportCommand: AsyncParsableCommand {
             let scan = client.scan(
                 dataset.id, selection, batchRecords: UInt16(Limits.scanBatchRecords), readOptions(ids))
             // What is resumed was counted when it began.
-            var batches = scan.asDownload(last == nil).steadyBatches(behind: output.token).makeAsyncIterator()
+            var batches = scan.asDownload(last == nil).at(ScanMoment(of: dataset)).steadyBatches(behind: output.token)
+                .makeAsyncIterator()
             if last == nil { try Self.write { () throws(RecordWriterError) in try writer.begin(into: &output.pending) } }
             while let batch = try await Self.next(&batches) {
                 // The file may have the first records already.
@@ -112,6 +124,7 @@ struct ExportCommand: AsyncParsableCommand {
             while try Self.write({ () throws(RecordWriterError) in try writer.end(into: &output.pending) }) { try output.flushMany() }
         } catch {
             progress.finish(output.records - old)
+            if error.number == WireError.momentLost.number, mayRepeat, !output.isStream, !resume { return false }
             try output.save()
             var failure = error
             if let file, format == .xlsx, output.isStream {
@@ -122,6 +135,12 @@ struct ExportCommand: AsyncParsableCommand {
             }
             throw failure
         }
+        if last != nil {
+            let now = try? await client.describe(code: dataset.code)
+            if output.stamp.isEmpty || output.stamp != now.map(Self.stamp) {
+                StandardStreams.doubt("the file is not of one moment: records may have changed since its first part was written")
+            }
+        }
         try output.finish()
         progress.finish(output.records - old)
         let seconds = MonotonicTime.now().milliseconds(since: begun) / 1_000
@@ -131,6 +150,12 @@ struct ExportCommand: AsyncParsableCommand {
         if format == .csv, file != nil, Terminal.current().errorsAreTerminal {
             StandardStreams.note("Excel drops the leading zeros of codes in CSV; for Excel: kho export \(arguments) -f \(workbookName)")
         }
+        return true
+    }
+
+    /// Changes with every write to the dataset. Empty for a caller that does not see all of it.
+    private static func stamp(of dataset: DatasetDescription) -> String {
+        dataset.summary?.figures.map { "\($0.digest) \($0.changedAt ?? 0)" } ?? ""
     }
 
     private func readOptions(_ fields: [FieldID]?) -> ReadOptions {
@@ -180,6 +205,10 @@ struct ExportCommand: AsyncParsableCommand {
                 // What is no longer shown would look like fields without values.
                 failure.message = "your rights to the dataset have changed during the export"
                 failure.remedy = "repeat the command without --resume"
+            }
+            if failure.number == WireError.momentLost.number {
+                failure.status = .tryAgain
+                failure.remedy = "repeat the command"
             }
             throw failure
         }

@@ -23,6 +23,8 @@ struct ImportCommand: AsyncParsableCommand {
             message names the option to add. A record with an invalid value is rejected, and the other records are \
             written.
 
+            An import is a transaction: an interrupted one has written all of the file or nothing, so you can repeat it.
+
             The exit status is 0 if every record was written, and 65 if the file was refused or any record was \
             rejected.
 
@@ -41,10 +43,10 @@ struct ImportCommand: AsyncParsableCommand {
     var overwrite: Bool = false
     @Option(help: ArgumentHelp("List the rejected records in this CSV file: line, column, rule, message.", valueName: "file"), completion: .file())
     var rejects: String?
-    @Flag(help: "Resume an interrupted import of this file.")
+    @Flag(help: ArgumentHelp("Repeat an interrupted import. The same as without this flag.", visibility: .hidden))
     var resume = false
-    @Flag(help: "With --resume: go on even if records of the earlier lines were changed or deleted since.")
-    var keepChanges: Bool = false
+    @Option(help: ArgumentHelp("Write this key although its record was erased. Only for the owner; repeatable.", valueName: "key"))
+    var readmit: [String] = []
     @Flag(help: "Set the fields that are not in the file to null.")
     var whole = false
     @Flag(help: "Delete the records that are not in the file. Asks for confirmation.")
@@ -69,16 +71,14 @@ struct ImportCommand: AsyncParsableCommand {
     mutating func validate() throws {
         guard (1...Limits.batchOperations).contains(batch) else { throw ValidationError("--batch must be from 1 to \(Limits.batchOperations)") }
         guard (1...Limits.sessionAnswers).contains(concurrency) else { throw ValidationError("--concurrency must be from 1 to \(Limits.sessionAnswers)") }
-        guard !resume || file != "-" else { throw ValidationError("--resume needs a file: an import of the standard input cannot be continued") }
-        guard !mirror || !resume else { throw ValidationError("--mirror compares the whole file: start it again without --resume") }
+        guard readmit.count <= Limits.readmittedKeys, readmit.allSatisfy({ $0.utf8.count <= Limits.recordKeyBytes }) else {
+            throw ValidationError("--readmit takes at most \(Limits.readmittedKeys) keys of \(Limits.recordKeyBytes) bytes")
+        }
         guard !mirror || !reading.exact || file != "-" else { throw ValidationError("--mirror with --exact needs a file: the standard input cannot be read twice") }
         guard removeAtMost == nil || mirror else { throw ValidationError("--remove-at-most belongs to --mirror") }
-        guard !keepChanges || resume else { throw ValidationError("--keep-changes belongs to --resume") }
-        guard !diff || fill == nil && !resume else { throw ValidationError("--diff cannot be combined with --resume or --fill") }
+        guard !diff || fill == nil else { throw ValidationError("--diff cannot be combined with --fill") }
         if diff { dryRun = true }
-        guard fill == nil || !(resume || whole || mirror) else {
-            throw ValidationError("--fill cannot be combined with --resume, --whole or --mirror")
-        }
+        guard fill == nil || !(whole || mirror) else { throw ValidationError("--fill cannot be combined with --whole or --mirror") }
     }
 
     func run() async throws {
@@ -92,33 +92,34 @@ struct ImportCommand: AsyncParsableCommand {
         }
         let client = try await transfer.client(toWrite: true)
         defer { client.close() }
-        let dataset = try await described(by: client)
-        let fingerprint = FileFingerprint(of: file)
-        var state = ImportState(dataset: dataset.code, file: fingerprint ?? .init(size: 0, modified: 0, prefix: 0))
-        state.options = reading.options
-        state.options.format = format
-        state.isWhole = whole
-        state.isMirror = mirror
-        // A resumption would not know of --fill, and a repetition skips what is filled.
-        let statePath = try place(of: &state, isRegular: fingerprint != nil && fill == nil)
-        if statePath != nil {
-            try state.bind(to: dataset.id, in: try await cluster(of: client))
-            if resume { try await checkResumption(state, of: dataset, by: client) }
+        let watch = ImportWatch(dataset: dataset)
+        var status = stat()
+        let isRegular = file != "-" && stat(file, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+        for attempt in 1... {
+            let dataset = try await described(by: client)
+            if attempt == 1, !dryRun { watch.tellOnSignal(aborting: dataset.id, by: client) }
+            if try await load(into: dataset, by: client, watch, mayRepeat: isRegular && attempt < ImportFailure.attemptsMax) { return }
         }
+    }
 
-        let input = try await OpenedFile.at(file, state, dataset, client, needsKeys: mirror || diff)
-        // A resumed import has changed records itself, and --diff shows what would be undone.
-        if !(resume || diff || fill != nil) {
+    /// Returns false if the load is outdated, and should begin again.
+    private func load(into dataset: DatasetDescription, by client: KhoClient, _ watch: ImportWatch, mayRepeat: Bool) async throws -> Bool {
+        var hints = reading.options
+        hints.format = format
+        let input = try await OpenedFile.at(file, hints, isWhole: whole, dataset, client, needsKeys: mirror || diff)
+        // --diff shows what would be undone.
+        if !(diff || fill != nil) {
             do throws(FileRefusal) {
                 try input.requireRecords(in: dataset)
                 if !overwrite { try input.requireCurrent(in: dataset) }
             } catch { throw CommandError(error, file: file) }
         }
         input.warnOfSource(for: dataset)
-        input.say(isWhole: state.isWhole)
+        input.say(isWhole: whole)
         var options = ImportOptions()
         (options.batchRecords, options.concurrency, options.timeout) = (batch, concurrency, transfer.timeout.duration)
-        (options.isDryRun, options.isWhole) = (dryRun, state.isWhole)
+        (options.isDryRun, options.isWhole) = (dryRun, whole)
+        options.readmitted = readmit.map { KeyText.typed($0) }
         let filling = try await self.filling(input, of: dataset, by: client)
         var rows: any RecordSource = input.records
         if let filling {
@@ -132,37 +133,42 @@ struct ImportCommand: AsyncParsableCommand {
         }
         let removal = !mirror ? nil : try await Mirroring(
             input, dataset, client, file: file, timeout: transfer.timeout.duration, isDryRun: dryRun, removeAtMost: removeAtMost)
-        let files = try ImportFiles(state, at: statePath, rejects: rejects)
-        let bar = ImportBar(lines: input.lastLine, from: state.progress.line)
-        let importer = Importer(rows, into: dataset, by: client, from: state.progress, options, journal: files, tell: bar.update)
+        let files = ImportFiles(rejects: rejects, watch)
+        let bar = ImportBar(lines: input.lastLine)
+        let importer = Importer(rows, into: dataset, by: client, options, journal: files, tell: bar.update)
         let difference = diff ? ImportDiff(of: dataset, as: output.output) : nil
         importer.takeChanges = { difference?.take($0) }
-        files.indexes.tellOnSignal(isResumable: statePath != nil && !mirror)
-        var summary: ImportSummary
+        let summary: ImportSummary
         do throws(ImportFailure) {
             summary = try await importer.run(mirror: removal?.plan)
         } catch {
             bar.finish()
-            if diff, case .client(let cause) = error { throw CommandError(cause) }
-            var failure = interrupted(error, statePath, files, isKnown: !importer.hasUnknownOutcome)
-            if let indexes = files.indexes.sentence(isComplete: !importer.hasUnknownOutcome) {
-                failure.details.append(indexes)
+            if case .client(.node(let refusal)) = error, error.isOutdatedLoad, mayRepeat {
+                StandardStreams.note("the import begins again: \(Message.relayed(refusal.detail))")
+                return false
             }
+            try? files.finish()
+            if diff, case .client(let cause) = error { throw CommandError(cause) }
+            var failure = interrupted(error, files, watch.effect)
+            failure.details += watch.sentences(isComplete: !importer.hasUnknownOutcome)
             throw failure
         }
         if let lastLine = input.lastLine { bar.update(lastLine) }
         bar.finish()
-        if let statePath { unlink(statePath) }
+        do throws(CommandError) { try files.finish() } catch {
+            var failure = error
+            failure.details += watch.sentences(isComplete: true)
+            throw failure
+        }
         tell(summary.rejects, summary.progress.rejected)
         if let filling, filling.leftEmpty > 0, summary.progress.written == 0 {
             StandardStreams.doubt("the file has no value for the empty fields; is it from before their deletion?")
         } else if let skipped = filling?.skipped, skipped > 0 {
             StandardStreams.note("records of the file that are absent or need no value: \(HumanText.grouped(skipped))")
         }
-        let removed: Int?
-        do { removed = try await removal?.finish(&summary, isDryRun: dryRun) } catch var failure as CommandError {
-            if let indexes = files.indexes.sentence(isComplete: false) { failure.details.append(indexes) }
-            throw failure
+        let removed = removal?.finish(summary, isDryRun: dryRun)
+        if summary.rejects.hasErased {
+            StandardStreams.note("remove erased persons from the source; if one is registered anew, add --readmit KEY")
         }
         if summary.duplicates > 0 { tellWayPastDuplicates(dataset) }
         if dryRun { tellUnchecked(dataset) }
@@ -173,6 +179,7 @@ struct ImportCommand: AsyncParsableCommand {
             report(summary, dataset, input, removal, removed)
         }
         if summary.progress.rejected > 0 || hasConflicts { throw ExitCode(ExitStatus.badData.rawValue) }
+        return true
     }
 
     private func described(by client: KhoClient) async throws -> DatasetDescription {
@@ -211,98 +218,27 @@ struct ImportCommand: AsyncParsableCommand {
         } catch { throw CommandError(error) }
     }
 
-    // MARK: State
-
-    private func cluster(of client: KhoClient) async throws(CommandError) -> ClusterID {
-        do throws(KhoError) { return try await client.identity().clusterID } catch { throw CommandError(error) }
-    }
-
-    /// Where the progress is kept, and with `--resume` what it was.
-    private func place(of state: inout ImportState, isRegular: Bool) throws(CommandError) -> String? {
-        guard isRegular, !dryRun else { return nil }
-        let existing = ImportStateLocation.existing(for: file)
-        if resume {
-            let given = state.options, isWhole = state.isWhole
-            state = try ImportState(existing ?? file + ".kho-import", dataset: state.dataset, file: state.file)
-            guard given == ReadingHints() || given == state.options, !isWhole || state.isWhole else {
-                throw .usage("the interrupted import read the file with other options", remedy: "repeat the command with --resume alone, or without it")
-            }
-            return existing
-        }
-        if existing != nil, !mirror {
-            StandardStreams.note("an earlier import of this file was interrupted; starting again from line 1 (--resume continues it)")
-        }
-        let (path, obstacle) = ImportStateLocation.path(for: file)
-        if let obstacle {
-            StandardStreams.warn("this import cannot be resumed if it is interrupted: \(obstacle)")
-        }
-        return path
-    }
-
-    /// - Parameter isKnown: what became of every batch. The last one of a mirror may have removals.
-    private func interrupted(_ failure: ImportFailure, _ statePath: String?, _ files: ImportFiles, isKnown: Bool) -> CommandError {
-        var error: CommandError
+    private func interrupted(_ failure: ImportFailure, _ files: ImportFiles, _ effect: ImportProgress.Effect) -> CommandError {
         switch failure {
-        case let .journal(failure): error = files.failure ?? .file(failure)
+        case let .journal(failure): return files.failure ?? .file(failure)
         case let .file(refusal):
-            error = CommandError(refusal, file: file)
-            guard refusal.line > 0 else { break }
-            // The mended file is another one, so there is nothing to go on with.
-            if let statePath { unlink(statePath) }
-            error.details.append("the lines before it are done; the lines after it were not read")
-            let again = "then repeat the command" + (resume ? " without --resume" : "")
+            var error = CommandError(refusal, file: file)
+            guard refusal.line > 0 else { return error }
+            let again = "then repeat the command"
             error.remedy = file == "-" ? "correct line \(refusal.line) of the input, \(words: again)" : "correct line \(refusal.line) of \(file), \(words: again)"
             return error
-        case let .client(failure):
-            error = CommandError(failure)
-            if failure.retry == .later || failure == .outcomeUnknown { error.status = .tryAgain }
-        }
-        guard !mirror else {
-            error.details.append(isKnown ? "the records written so far are kept, and none was removed" : "the records written so far are kept")
-            error.remedy = "repeat the command"
+        case let .client(cause):
+            var error = CommandError(effect == .none && cause == .outcomeUnknown ? .timedOut : cause)
+            guard cause.retry == .later || cause == .outcomeUnknown || failure.isOutdatedLoad else { return error }
+            error.status = .tryAgain
+            if effect != .committed, error.remedy == nil { error.remedy = "repeat the command" }
             return error
         }
-        // A state that is not the newest only has more lines written again.
-        guard let statePath, FileAccess.exists(statePath) else {
-            error.details.append("the records written so far are kept; repeat the command to import the whole file again")
-            return error
-        }
-        error.details.append("the records written so far are kept, and the progress is saved")
-        error.remedy = "kho import \(RepeatedArguments().without(flags: ["--resume"])) --resume"
-        return error
     }
 
     // MARK: Telling
 
     private static let groupsMax = 10
-
-    /// Refuses if the settled records were undone. Doubts the result if some have changed, or that is unknown.
-    private func checkResumption(
-        _ state: ImportState, of dataset: DatasetDescription, by client: KhoClient
-    ) async throws(CommandError) {
-        let isChecked = state.progress.written > 0 && !keepChanges
-        var check: ResumptionCheck?
-        if isChecked {
-            check = try await ResumptionCheck.run(of: file, state, dataset, client, timeout: transfer.timeout.duration)
-        }
-        if let check, check.changed > 0 {
-            let count = HumanText.grouped(check.changed)
-            let finding: Message = "records of the earlier lines that were undone, changed or deleted since: \(count)"
-            let cost: Message = "an import without --resume writes them again, also over corrections and erasures"
-            if check.looksUndone {
-                throw .badData(finding, details: [cost], remedy: "--keep-changes to go on and leave them as they are")
-            }
-            StandardStreams.doubt(finding)
-            StandardStreams.note(cost)
-        }
-        if state.isMirror {
-            StandardStreams.doubt("--resume removes no records: repeat the command with --mirror afterwards")
-        }
-        StandardStreams.note("continuing after line \(HumanText.grouped(state.progress.line))")
-        guard isChecked, check == nil else { return }
-        StandardStreams.doubt(
-            "if the earlier lines' records were undone or deleted since, import again without --resume")
-    }
 
     /// One line for each column and cause: one mistake is often made in every line.
     private func tell(_ rejects: RejectGroups, _ count: Int) {
@@ -362,6 +298,7 @@ struct ImportCommand: AsyncParsableCommand {
         let place: Int? = output.output == .csv ? nil : members.firstIndex { $0.name == "last_index" }
         members.insert(.init("first_index", .int(Int64(first))), at: place ?? members.count)
         members.insert(.init("unchanged", .int(Int64(progress.unchanged))), at: output.output == .csv ? members.count : 3)
+        if let load = progress.load { members.append(.init("load", .int(Int64(load.rawValue)))) }
         if progress.partlyWritten > 0 { members.append(.init("partly_written", .int(Int64(progress.partlyWritten)))) }
         let omitted = (first == 0 ? ["first_index", "last_index"] : []) + (progress.unchanged == 0 ? ["unchanged"] : [])
         let sample = ImportSample(summary.sample, of: dataset, cleared: input.cleared)
@@ -379,19 +316,14 @@ struct ImportCommand: AsyncParsableCommand {
 /// The progress of an import in lines of its file.
 final class ImportBar {
     private var progress: Progress
-    private var line: Int
-    private let start: Int
+    private var line: Int = 0
 
-    init(lines: Int?, from start: Int) {
-        self.start = start
-        line = start
-        progress = Progress(ProgressState(title: "import", total: lines.map { max(0, $0 - start) }, unit: "lines"), on: Terminal.current())
-    }
+    init(lines: Int?) { progress = Progress(ProgressState(title: "import", total: lines, unit: "lines"), on: Terminal.current()) }
 
     func update(_ line: Int) {
         self.line = line
-        progress.update(line - start)
+        progress.update(line)
     }
 
-    func finish() { progress.finish(line - start) }
+    func finish() { progress.finish(line) }
 }

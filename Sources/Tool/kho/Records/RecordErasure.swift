@@ -53,7 +53,10 @@ struct RecordErasure {
         let answer: ErasureAnswer = .init(
             key: key, of: dataset, caseNumber: context.caseNumber, existed: existed, at: index, terms)
         if existed, !command.dryRun {
-            StandardStreams.note("remove the record from your own files too: an import would bring it back")
+            StandardStreams.note(
+                terms.digestDays == nil
+                    ? "remove the record from your own files too: an import would bring it back"
+                    : "remove the record from your own files too: an import would reject its row")
         }
         try deliver(answer, to: output)
     }

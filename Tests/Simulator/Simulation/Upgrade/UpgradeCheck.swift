@@ -9,6 +9,7 @@ import Store
 final class UpgradeCheck {
     private unowned let world: World
     private let store: StateStore
+    private(set) var loads: SimulatedLoads = SimulatedLoads()
     private var names: [String: String] = [:]
     /// The keys that the filter must find after each entry.
     private var answers: [[String]] = [[]]
@@ -25,9 +26,9 @@ final class UpgradeCheck {
     /// Takes the entries that a node applies, and skips those that another has applied before.
     func apply(_ entries: [LogEntry]) throws(StoreError) {
         for entry in entries where entry.index == store.applied.position.index.next {
-            if case .written? = try store.apply([entry])[0],
-                case .write(let write)? = try? Command(decoding: entry.payload)
-            {
+            let (outcome, command) = (try store.apply([entry])[0], try? Command(decoding: entry.payload))
+            if let command, let outcome { loads.note(command, outcome, at: entry.index) }
+            if case .written? = outcome, case .write(let write)? = command {
                 for operation in write.operations where operation.dataset == UpgradeWorkload.dataset {
                     names[String(decoding: operation.key, as: UTF8.self)] = operation.value(of: FieldID(1))?.text
                 }
@@ -40,13 +41,20 @@ final class UpgradeCheck {
                 if isBuilding { world.counts.entriesOfUpgrades += 1 }
                 if isUpgraded, view.catalogue.level == .newest { world.counts.entriesAfterUpgrades += 1 }
                 try ask(view, of: "the log")
+                try loads.check(view, world)
             }
         }
+    }
+
+    /// See `SimulatedLoads.next`.
+    func nextOfLoads(_ dice: inout Dice) -> Command? {
+        try? store.withReadView { view throws(StoreError) in try loads.next(view, &dice) }
     }
 
     /// Checks a node's store when it has started, made a checkpoint or installed a snapshot.
     func audit(_ view: borrowing ReadView, of node: NodeID) throws(StoreError) {
         if try Self.isBuilding(view) { world.counts.statesOfUpgrades += 1 }
+        try loads.audit(view, of: node, world)
         if try view.rescan()?.allSatisfy(\.isSound) != true { world.fail("a rescan of \(node) objects") }
         try ask(view, of: "\(node)")
     }

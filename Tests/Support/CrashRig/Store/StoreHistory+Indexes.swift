@@ -66,6 +66,7 @@ extension Figures {
         try store.withReadView { view throws(StoreError) in
             if try view.nextIndexWork(isLowOnSpace: false) != nil { unfinishedIndexes += 1 }
             if try view.changedDatasets(after: LogIndex(0), rowsMax: 0) != [] { withChanges += 1 }
+            if view.state.loadBits != 0 { unfinishedLoads += 1 }
             if try !view.lastMarks().isEmpty { withMarks += 1 }
             if view.catalogue.level == .newest { atNewestLevel += 1 }
         }

@@ -16,7 +16,7 @@ final class StoreHistory {
     let store: StateStore
     /// Milliseconds from one entry to the next.
     private let step: Int
-    private var owner = PrincipalID(0)
+    private(set) var owner = PrincipalID(0)
 
     /// `count` writes behind those that make a dataset. With an even seed it keeps changes, and a day passes with each
     /// entry, so that they expire. By the seed it begins at the newest level, at the last release's, or at 0 or 3. It
@@ -25,15 +25,16 @@ final class StoreHistory {
     ///
     /// - Parameter hasIndexes: it keeps changes whatever the seed. Among the writes a unique index is built,
     ///   replaced by another and cleared, and a disclosure log's marks are taken.
-    init(seed: UInt64, count: Int, hasIndexes: Bool = false) throws {
+    /// - Parameter hasLoads: no time passes, and the first writes alternate with the entries of loads.
+    init(seed: UInt64, count: Int, hasIndexes: Bool = false, hasLoads: Bool = false) throws {
         store = try StateStore(directory: folder.path + "/state", cluster: Self.cluster, options: Self.options, disk: RecordingDisk.unrecorded(folder.path))
         var random = SeededRandom(seed: seed)
         let keepsChanges = seed % 2 == 0 || hasIndexes
-        step = keepsChanges ? 86_400_000 : 1
+        step = keepsChanges && !hasLoads ? 86_400_000 : 1
         digests[0] = try Self.digest(store)
         try apply(.genesis(.init(clusterName: "test", tokenKey: [UInt8](repeating: 7, count: 32), agency: "ops", system: "admin")))
         let levels: [Level] = [keepsChanges ? .three : .first, .newest, .oldestServed]
-        try apply(.level(levels[Int(seed % 3)], actor: PrincipalID(2)))
+        try apply(.level(hasLoads ? .newest : levels[Int(seed % 3)], actor: PrincipalID(2)))
         try change(.agency, ["code": "a"])
         try change(.principal, ["code": "sys", "agency": "a"])
         try change(
@@ -48,7 +49,9 @@ final class StoreHistory {
         guard let principal, let dataset else { throw failure("the world was not made") }
         owner = principal
         if hasIndexes { try load(dataset) }
+        var loader: HistoryLoader? = hasLoads ? try HistoryLoader(self) : nil
         for turn in 0..<count {
+            if turn < 60 { try loader?.advance() }
             if turn == 18 { try apply(.level(.newest, actor: PrincipalID(2))) }
             if hasIndexes { try interleave(turn, dataset) }
             let isDelete = random.next() % 4 == 0

@@ -13,11 +13,14 @@ package struct StoreRig: Sendable {
     let isThorough: Bool
     /// Whether the history has indexes, changes and marks.
     let hasIndexes: Bool
+    /// Whether it has loads.
+    let hasLoads: Bool
     /// Whether the store is rewritten.
     let rewrites: Bool
-    private var title: String { "\(rewrites ? "rewritten " : "")state\(hasIndexes ? " with indexes" : "") seed \(seed)" }
+    private var title: String { "\(rewrites ? "rewritten " : "")state\(hasIndexes ? " with indexes" : "")\(hasLoads ? " with loads" : "") seed \(seed)" }
 
-    package init(seed: UInt64, cuts: Int = 3, isThorough: Bool = false, hasIndexes: Bool = false, rewrites: Bool = false) {
+    package init(seed: UInt64, cuts: Int = 3, isThorough: Bool = false, hasIndexes: Bool = false, hasLoads: Bool = false, rewrites: Bool = false) {
+        self.hasLoads = hasLoads
         self.rewrites = rewrites
         self.hasIndexes = hasIndexes
         self.seed = seed
@@ -29,7 +32,7 @@ package struct StoreRig: Sendable {
     package func run(from first: Int = 1, through last: Int = .max, stride step: Int = 1) -> Figures {
         var figures = Figures()
         do {
-            let history = try StoreHistory(seed: seed, count: 120, hasIndexes: hasIndexes)
+            let history = try StoreHistory(seed: seed, count: 120, hasIndexes: hasIndexes, hasLoads: hasLoads)
             let snapshot = try history.snapshot(through: 90)
             let whole = StoreLife(history, snapshot, seed: seed)
             try whole.run(rewriting: rewrites)

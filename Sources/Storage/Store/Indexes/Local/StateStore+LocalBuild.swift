@@ -35,9 +35,15 @@ extension StateStore {
     private func beginWork(of writer: StateWriter, mayGrow: Bool) throws(StoreError) -> Bool {
         let (leftover, declared) = try withReader { open, reader throws(StoreError) in
             let databases = open.generation.databases
+            // The records of these are still being written.
+            let waiting = try Load.active(reader.transaction, databases).filter {
+                $0.isExclusive && $0.phase == .applying
+            }
+            .flatMap { writer.catalogue.value.dataset($0.dataset)?.indexes.map(\.id) ?? [] }
             return (
                 try LocalEntries(reader.transaction, databases).firstIndex(reader.transaction, databases),
-                try IndexStatus.readAll(reader.transaction, databases).first { $0.status.isDeclared }?.index
+                try IndexStatus.readAll(reader.transaction, databases)
+                    .first { $0.status.isDeclared && !waiting.contains($0.index) }?.index
             )
         }
         guard leftover != nil || declared != nil && mayGrow else {

@@ -14,8 +14,8 @@ internal static class VectorTests
             var what = vector.Text("description");
             var frame = await ReadAsync(vector);
             Check.Equal((vector.Number("stream"), vector.Number("flags")), (frame.Stream, frame.Flags), what);
-            // The client has no calls for the administration port.
-            if (vector.Text("opcode") is "ADMIN_REQUEST" or "ADMIN_REPLY") continue;
+            // The client has no calls for the administration port, or for loads.
+            if (vector.Text("opcode") is "ADMIN_REQUEST" or "ADMIN_REPLY" or "LOAD" or "LOADED") continue;
             Check.Equal(Named<Opcode>(vector.Text("opcode")), frame.Opcode, what);
             if (frame.Opcode < Opcode.Welcome) CheckRequest(vector, frame, what);
             else CheckAnswer(vector, frame, what);
