@@ -106,7 +106,7 @@ extension ProcessTests {
         try await small.succeed(["put", "people", "first", "a=private", "b=shared"], as: "owner")
         var errors: String = ""
         for number in 0..<40 where !errors.contains("KHO-5006") {
-            let path: String = try file(number, rows: 100 * Self.mebibytes)
+            let path: String = try file(number, rows: (number == 0 ? 80 : 20) * Self.mebibytes)
             errors = try small.cluster.run(["import", "people", "-f", path, "--exact", "--timeout", "5s"], as: "owner")
                 .errors
             try expectAllRun()

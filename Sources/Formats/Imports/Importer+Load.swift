@@ -27,7 +27,8 @@ extension Importer {
     /// Commits the load and takes its outcome, or aborts it after a failure.
     func finish(_ running: RunningLoad, _ surplus: [MirrorPlan.Surplus]) async {
         var load = running
-        load.commit.omitsRows = load.commit.reliesOnDataset || options.omitsRows && (progress.unchanged > 0 || rows is StoredChanges)
+        load.commit.omitsRows =
+            load.commit.reliesOnDataset || options.omitsRows && (progress.unchanged > 0 || rows is StoredChanges)
         do throws(KhoError) {
             guard failure == nil else { throw .cancelled }
             progress.effect = .unknown

@@ -81,8 +81,10 @@ import Testing
 
     @Test func aRejectedRowIsNotTakenForAMissingOne() async throws {
         let unknown = #"{"code":"b","email":null}"# + "\n"
+        let keyless = #"{"name":"An"}"# + "\n"
+        #expect(try await open(unknown).keys?.contains(Array("b".utf8)) == true)
         for (text, lacksKeys) in [
-            (Self.json, false), ("code,name\n", false), (unknown, true), (Self.json + unknown, true),
+            (Self.json, false), ("code,name\n", false), (unknown, false), (Self.json + keyless, true),
         ] {
             #expect(try await open(text).lacksKeys == lacksKeys, "\(text)")
         }

@@ -32,7 +32,7 @@ import Wire
     }
 
     private func step(_ world: World) async throws -> Bool {
-        let step = try world.store.withReadView { view throws(StoreError) in try view.nextLoadStep(isLowOnSpace: false)
+        let step = try world.store.withReadView { view throws(StoreError) in try view.nextLoadStep()
         }
         if let step { try await world.apply(.load(step)) }
         return step != nil

@@ -186,7 +186,7 @@ struct ModelState {
     private mutating func apply(_ write: WriteCommand, _ entry: LogEntry) -> CommandOutcome {
         guard knows(write.principal) else { return .rejected(Rejection(.unauthenticated)) }
         guard !write.operations.isEmpty else { return .rejected(Rejection(.invalid)) }
-        if write.operations[0].dataset == SimulatedLoads.dataset { return .written(entry.index) }
+        if SimulatedLoads.concerns(write) { return .written(entry.index) }
         // The load of each of these datasets is the last step of its foundation.
         if write.operations[0].dataset == UpgradeWorkload.dataset {
             founded = UpgradeWorkload.foundation.count

@@ -132,7 +132,10 @@ import Testing
             _ = try world.write([world.firm("canary", "An", "213")])
             try world.edit(
                 .agreement,
-                ["code": "w", "dataset": "firms", "consumer": "b/sys", "actions": ["write"], "fields": "*", "purpose": "p"])
+                [
+                    "code": "w", "dataset": "firms", "consumer": "b/sys", "actions": ["write"], "fields": "*",
+                    "purpose": "p",
+                ])
             if erasedAt == 1 { try world.erase("canary") }
             let load = try TestLoad(world, as: "b/sys")
             try load.stage([("canary", "Binh"), ("other", "Chi")])

@@ -35,7 +35,8 @@ import Testing
     @Test func aListThatNamesItselfIsLoadedAtAnyDepth() throws {
         let world = try Fixture.world(at: .newest)
         let parent: Document = ["name": "parent", "kind": "string", "sensitivity": "public", "codeList": "firms"]
-        try world.edit(.dataset, ["code": "firms", "owner": "a", "class": "open", "kind": "codeList", "fields": [parent]])
+        try world.edit(
+            .dataset, ["code": "firms", "owner": "a", "class": "open", "kind": "codeList", "fields": [parent]])
         let load = try TestLoad(world)
         try #require(try load.stage([world.firm(Fixture.key(0), nil)]) == nil)
         try load.stage((1..<5_000).map { (Fixture.key($0), Fixture.key($0 - 1)) })

@@ -29,7 +29,11 @@ struct IndexWorker {
     mutating func work() throws(StoreError) {
         let began = context.host.now(), written = machine.writtenBytes
         let hasSpace = machine.space.map { $0.roomBytes > 0 && $0.diskFreeBytes >= context.options.lowDiskBytes }
-        let mayGrow = hasSpace != false && !checkpoints.isBehind && machine.fullness == .roomy
+        // Readers may wait for the indexes of a load, so these take from the reserves.
+        let isAwaited =
+            machine.applied.loadBits != 0 && machine.fullness < .full
+            && machine.space?.diskFreeBytes ?? .max >= context.options.lowDiskBytes / 2
+        let mayGrow = !checkpoints.isBehind && (isAwaited || hasSpace != false && machine.fullness == .roomy)
         restsUntil = began.adding(milliseconds: Self.waitMilliseconds)
         try machine.workOnIndexes(mayGrow: mayGrow)
         checkpoints.applied(bytes: machine.writtenBytes - written)

@@ -141,7 +141,9 @@ package struct RecordMapping: Sendable {
             rejectedKey = draft.key
             return .rejected(draft.rejects)
         }
-        for field in filled where !draft.values.contains(where: { $0.0 == field }) { draft.values.append((field, .null)) }
+        for field in filled where !draft.values.contains(where: { $0.0 == field }) {
+            draft.values.append((field, .null))
+        }
         if isWatched(key) { lines[KeyDigest(key)] = UInt32(clamping: draft.line) }
         return .record(MappedRecord(line: draft.line, key: key, values: draft.values))
     }

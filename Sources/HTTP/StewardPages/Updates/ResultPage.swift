@@ -53,7 +53,8 @@ struct ResultPage {
         switch progress.effect {
         case .none: words.say("Nothing was written. Send the same file again later.")
         case .committed: words.say("The file was accepted, and will be written without you. Check the records later.")
-        case .unknown: words.say("All of it is written, or nothing. Send the same file again later: that doubles nothing.")
+        case .unknown:
+            words.say("All of it is written, or nothing. Send the same file again later: that doubles nothing.")
         case .batches:
             words.say(
                 """

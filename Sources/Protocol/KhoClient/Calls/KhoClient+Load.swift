@@ -28,7 +28,9 @@ extension KhoClient {
         async throws(KhoError) -> LogIndex
     {
         do throws(KhoError) {
-            return try await send(.commit(commit), load, dataset, limit, .sameSequence).decoded(as: Written.self, .written).index
+            return try await send(.commit(commit), load, dataset, limit, .sameSequence).decoded(
+                as: Written.self, .written
+            ).index
         } catch {
             if case .brokenAnswer = error { throw .outcomeUnknown }
             throw error

@@ -74,7 +74,7 @@ final class IndexBuilder: Sendable {
     private func step() throws(StoreError) -> Bool {
         let isLowOnSpace = ask { answer in replica.status { answer($0.isLowOnSpace) } } ?? true
         let work = try store.withReadView { view throws(StoreError) -> Command? in
-            if let load = try view.nextLoadStep(isLowOnSpace: isLowOnSpace) { return .load(load) }
+            if let load = try view.nextLoadStep() { return .load(load) }
             guard let number = try view.nextIndexWork(isLowOnSpace: isLowOnSpace) else { return nil }
             return try view.isDeclared(number) ? nil : .indexStep(index: number)
         }

@@ -198,7 +198,8 @@ package enum Command: Equatable, Sendable {
         switch self {
         case let .byToken(_, command): command.need
         case let .write(write): write.operations.allSatisfy { $0.kind == .delete } && write.mark?.isStaged != true ? .urgent : .patient
-        case let .load(load): load.action == .verb(.abort) || load.action == .clear ? .urgent : .patient
+        // Readers wait for the steps of a committed load.
+        case let .load(load): [.verb(.abort), .clear, .step].contains(load.action) ? .urgent : .patient
         case let .openSession(principal): .session(principal)
         case let .catalogue(command): Self.isUrgent(command.change) ? .urgent : .patient
         case let .catalogueChanges(changes, _): changes.allSatisfy(Self.isUrgent) ? .urgent : .patient

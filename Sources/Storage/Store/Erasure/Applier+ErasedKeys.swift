@@ -21,7 +21,8 @@ extension Applier {
         let key = bytes.extracting(operation.key)
         guard try stored(RecordKey(target.dataset, key), target.dataset, transaction) == nil else { return false }
         let row = erased.row(of: key)
-        return try readmitted?.contains(row) == true ? false : ErasedKeys.bars(databases.loads.value(of: row, transaction))
+        return try readmitted?.contains(row) == true
+            ? false : ErasedKeys.bars(databases.loads.value(of: row, transaction))
     }
 
     /// Nil if the dataset has none.

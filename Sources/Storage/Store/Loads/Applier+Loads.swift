@@ -121,7 +121,9 @@ extension Applier {
     ///
     /// - Parameter blanks: the operations that are counted and never applied, ascending.
     @inline(never)
-    func stage(_ write: EncodedWrite, blanks: [Int], in load: Load, at entry: LogEntry, _ transaction: inout WriteTransaction)
+    func stage(
+        _ write: EncodedWrite, blanks: [Int], in load: Load, at entry: LogEntry, _ transaction: inout WriteTransaction
+    )
         throws(StoreError) -> CommandOutcome
     {
         guard let mark = write.mark else { unreachable("a write without a mark is staged") }

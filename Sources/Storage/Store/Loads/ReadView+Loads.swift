@@ -42,13 +42,11 @@ extension ReadView {
     ///
     /// A load that readers wait for comes first. An abandoned one comes before those that have not begun, which may
     /// need its space.
-    ///
-    /// - Parameter isLowOnSpace: leaves out the steps that would be refused.
-    package func nextLoadStep(isLowOnSpace: Bool) throws(StoreError) -> LoadCommand? {
+    package func nextLoadStep() throws(StoreError) -> LoadCommand? {
         guard state.loadBits != 0 else { return nil }
         let all = try Load.active(reader.transaction, databases)
         var running: [Load] = []
-        for load in all where load.isRunning && !isLowOnSpace {
+        for load in all where load.isRunning {
             if load.phase == .committed, !all.mayStart(load) { continue }
             if load.phase == .indexing, try !hasIndexes(load.dataset) { continue }
             running.append(load)

@@ -90,7 +90,11 @@ package struct CostModel: Sendable {
         guard let dataset = catalogue.dataset(load.dataset) else { return SpaceCost() }
         let (rows, bytes) = (Int(clamping: load.rows), Int(clamping: load.bytes))
         guard load.appliedRows > 0 else {
-            return SpaceCost(addedBytes: bytes + rows * (1 + dataset.indexes.count) * Self.operationBytes / 2)
+            // An entry has no more than its row, and pages are two thirds full.
+            let added = dataset.indexes.reduce(bytes + rows * Self.operationBytes / 2) {
+                $0 + min(bytes, rows * Self.entryBytes($1, dataset.schema))
+            }
+            return SpaceCost(addedBytes: added * 3 / 2)
         }
         let entries = rows * dataset.indexes.count
         let entryBytes = dataset.indexes.reduce(0) { $0 + Self.entryBytes($1, dataset.schema) }

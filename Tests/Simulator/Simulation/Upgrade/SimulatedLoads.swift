@@ -9,7 +9,6 @@ import Store
 /// Each load gives its rows its own number as their value. Single writes have other keys, and erasures have any. Once
 /// no load is being applied, the dataset must be as if each had taken effect at its commit.
 struct SimulatedLoads {
-    static let dataset: DatasetID = DatasetID(7)
     private static let batchRows: Int = 700
 
     private struct Staged {
@@ -30,25 +29,25 @@ struct SimulatedLoads {
 
     /// The next command; nil if it is the turn of other work.
     func next(_ view: borrowing ReadView, _ dice: inout Dice) throws(StoreError) -> Command? {
-        guard view.catalogue.level.knowsLoads, dice.permille(400) else { return nil }
-        guard view.catalogue.dataset(Self.dataset) != nil, dice.permille(970) else { return Self.file(&dice) }
+        guard view.catalogue.level.knowsLoads, dice.permille(600) else { return nil }
+        guard let dataset = view.catalogue.dataset(code: "stock")?.id, dice.permille(970) else { return Self.file(&dice) }
         switch dice.below(12) {
-        case 0: return .write(Self.write([.erasure(of: Self.key(dice.below(8)), in: Self.dataset)]))
-        case 1: return .write(Self.write([Self.put(-1 - dice.below(4), value: Int64(dice.below(100)))]))
-        case 2 where staging.count < 2: return Self.verb(.begin(readmitting: []), LogIndex(0))
+        case 0: return .write(Self.write([.erasure(of: Self.key(dice.below(8)), in: dataset)]))
+        case 1: return .write(Self.write([Self.put(in: dataset, -1 - dice.below(4), value: Int64(dice.below(100)))]))
+        case 2 where staging.count < 2: return Self.verb(in: dataset, .begin(readmitting: []), LogIndex(0))
         default: break
         }
-        if let step = try view.nextEntry(toFinishLoadsOf: Self.dataset) { return try? Command(decoding: step.payload) }
-        if let step = try view.nextLoadStep(isLowOnSpace: false) { return .load(step) }
+        if let step = try view.nextEntry(toFinishLoadsOf: dataset) { return try? Command(decoding: step.payload) }
+        if let step = try view.nextLoadStep() { return .load(step) }
         guard let load = dice.permille(800) ? staging.first : staging.last else {
-            return Self.verb(.begin(readmitting: []), LogIndex(0))
+            return Self.verb(in: dataset, .begin(readmitting: []), LogIndex(0))
         }
-        if dice.permille(30) { return Self.verb(.abort, load.number) }
+        if dice.permille(30) { return Self.verb(in: dataset, .abort, load.number) }
         if load.keys.count > Limits.smallLoadRows || dice.permille(80) {
-            return Self.verb(.commit(.init(sum: load.sum)), load.number)
+            return Self.verb(in: dataset, .commit(.init(sum: load.sum)), load.number)
         }
         let numbers: Range<Int> = load.keys.count..<load.keys.count + Self.batchRows
-        var write = Self.write(numbers.map { Self.put($0, value: Int64(load.number.rawValue)) })
+        var write = Self.write(numbers.map { Self.put(in: dataset, $0, value: Int64(load.number.rawValue)) })
         write.mark = ImportMark(
             load: load.number, order: UInt32(numbers.lowerBound), lines: numbers.map { UInt32($0 + 1) })
         return .write(write)
@@ -59,7 +58,7 @@ struct SimulatedLoads {
         let isTaken: Bool = if case .written = outcome { true } else { false }
         switch command {
         case .catalogue(let command) where command.change.document["code"] == "stock": break
-        case .write(let write) where write.operations[0].dataset == Self.dataset: if isTaken { note(write, at: index) }
+        case .write(let write) where Self.concerns(write): if isTaken { note(write, at: index) }
         case .load(let load):
             guard case .verb(let verb) = load.action else { break }
             if case .begin = verb, isTaken { staging.append(Staged(number: index)) }
@@ -113,7 +112,7 @@ struct SimulatedLoads {
     }
 
     private static func sum(in view: borrowing ReadView) throws(StoreError) -> Int {
-        guard let dataset = view.catalogue.dataset(dataset), let owner = view.catalogue.principal(ModelState.owner)
+        guard let dataset = view.catalogue.dataset(code: "stock"), let owner = view.catalogue.principal(ModelState.owner)
         else { return 0 }
         let plan = AccessPlan.compile(for: owner, dataset: dataset, in: view.catalogue, at: view.state.time)
         var sum: Int = 0
@@ -145,9 +144,12 @@ struct SimulatedLoads {
         return StewardsWorkload.command(.init(kind: .dataset, document: document))
     }
 
-    private static func key(_ number: Int) -> [UInt8] { Array("s\(number)".utf8) }
+    private static func key(_ number: Int) -> [UInt8] { Array("stock\(number)".utf8) }
 
-    private static func put(_ number: Int, value: Int64) -> WriteOperation {
+    /// Whether it writes to `stock`, whose number differs between worlds.
+    static func concerns(_ write: WriteCommand) -> Bool { write.operations[0].key.starts(with: "stock".utf8) }
+
+    private static func put(in dataset: DatasetID, _ number: Int, value: Int64) -> WriteOperation {
         WriteOperation(kind: .put, dataset: dataset, key: key(number), fields: [.init(FieldID(1), .int64(value))])
     }
 
@@ -156,7 +158,7 @@ struct SimulatedLoads {
             principal: ModelState.owner, session: .none, sequence: 0, policyIndex: LogIndex(0), operations: operations)
     }
 
-    private static func verb(_ verb: LoadVerb, _ load: LogIndex) -> Command {
+    private static func verb(in dataset: DatasetID, _ verb: LoadVerb, _ load: LogIndex) -> Command {
         .load(LoadCommand(.verb(verb), of: load, in: dataset, by: ModelState.owner))
     }
 }
