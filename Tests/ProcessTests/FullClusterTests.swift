@@ -66,6 +66,7 @@ extension ProcessTests {
                     {name: c, kind: string, sensitivity: internal}, {name: d, kind: string, sensitivity: internal}],
            indexes: [{fields: [a, b, c]}, {fields: [b, c, d]}, {fields: [c, d, a]}, {fields: [d, a, b]},
                      {fields: [a, c, d]}, {fields: [b, d, a]}, {fields: [c, a, b]}, {fields: [d, b, c]}]}
+        - {kind: dataset, code: few, owner: a1, class: open, fields: [{name: name, kind: string, sensitivity: public}]}
         - {kind: agreement, code: g, dataset: people, consumer: a2/reader, actions: [get], fields: [a, b], purpose: t}
         """
 
@@ -104,6 +105,7 @@ extension ProcessTests {
         try await small.form()
         try await apply(Self.catalogue)
         try await small.succeed(["put", "people", "first", "a=private", "b=shared"], as: "owner")
+        for key in ["1", "2"] { try await small.succeed(["put", "few", key, "name=An"], as: "owner") }
         var errors: String = ""
         for number in 0..<40 where !errors.contains("KHO-5006") {
             let path: String = try file(number, rows: (number == 0 ? 80 : 20) * Self.mebibytes)
@@ -125,6 +127,9 @@ extension ProcessTests {
         try await small.succeed(["agreement", "revoke", "g"])
         #expect(try small.cluster.run(get, as: "reader").status != 0)
         try await small.succeed(["delete", "people", "first", "--yes"], as: "owner")
+        try Files.write("key,name\n1,An\n", to: small.folder + "/few.csv")
+        try await small.succeed(
+            ["import", "few", "-f", small.folder + "/few.csv", "--mirror", "--remove-at-most", "1"], as: "owner")
         try expectAllRun()
         return health
     }

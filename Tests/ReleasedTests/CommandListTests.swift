@@ -55,7 +55,9 @@ import Testing
             let known = command.arguments ?? []
             let flags = Set(known.flatMap(\.flags))
             // CHANGELOG.md declares that `--key` no longer names a file or columns, and that `--keep-changes` is gone.
-            let missing = arguments.filter { $0.hasPrefix("-") && !flags.contains($0) && !["--key", "--keep-changes"].contains($0) }
+            let missing = arguments.filter {
+                $0.hasPrefix("-") && !flags.contains($0) && !["--key", "--keep-changes"].contains($0)
+            }
             #expect(missing.isEmpty, "\(path) does not know \(missing)")
             let demanded = known.filter {
                 !$0.isOptional && $0.kind != "positional" && Set($0.flags).isDisjoint(with: arguments)

@@ -56,7 +56,7 @@ final class RecordHistory {
         var span: ClosedRange<LogIndex>?
         try writes.replay.cluster.forEachEntry(after: writes.replay.position.index, through: end) { entry in
             // Its rows come after what others wrote while it was staged.
-            if let load = request.load, !isCommitted { isCommitted = entry.commits(load) }
+            if let load = request.load, !isCommitted { isCommitted = entry.committedLoad == load }
             guard request.period.contains(entry.point), request.load == nil || isCommitted else { return }
             span = (span?.lowerBound ?? entry.index)...entry.index
             for operation in entry.write?.operations ?? [] where operation.dataset == id {

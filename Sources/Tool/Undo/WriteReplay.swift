@@ -89,14 +89,6 @@ final class WriteReplay {
 }
 
 extension LogEntry {
-    /// Whether it asks for the commit of this load.
-    func commits(_ number: LogIndex) -> Bool {
-        switch kind == .command ? try? Command(decoding: payload) : nil {
-        case .load(let load), .byToken(_, .load(let load)): load.load == number && load.action.isCommit
-        default: false
-        }
-    }
-
     /// The entry's write, whether or not it took effect. It may only stage its rows.
     var write: WriteCommand? {
         switch kind == .command ? try? Command(decoding: payload) : nil {

@@ -51,6 +51,7 @@ import Wire
             try await world.client("own"), try await world.client("stat"), try world.dataset("houses")
         )
         try await commit(houses, by: owner)
+        await #expect(throws: KhoError.self) { try await reader.count(houses, Selection(), brief) }
         try #require(try await step(world))
         #expect(try await owner.describe(houses)?.summary?.isLoading == true)
         #expect(try await reader.get(World.key(3), from: houses, brief).value != nil)

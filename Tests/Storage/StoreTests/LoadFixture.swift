@@ -115,8 +115,7 @@ extension Fixture {
 
     /// Does what a leader would do next for some load. Returns false if there is nothing.
     func stepLoads() throws -> Bool {
-        if let step = try store.withReadView({ view throws(StoreError) in try view.nextLoadStep() })
-        {
+        if let step = try store.withReadView({ view throws(StoreError) in try view.nextLoadStep() }) {
             try apply(.load(step))
             return true
         }

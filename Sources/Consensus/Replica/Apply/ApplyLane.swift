@@ -268,6 +268,8 @@ final class ApplyLane: LaneWork {
             }
             guard !isDamaged.value else { return }
             unseen.value.due = unseen.value.isEmpty ? due : min(unseen.value.due, due)
+            // A leader proposes the steps of a load only when it sees the commit.
+            if entry.committedLoad != nil { unseen.value.due = host.now() }
             unseen.value.unappliedOperations += load.operations - unseen.value.load.operations
             unseen.value.load = load
             unseen.value.unapplied.append(entry)

@@ -42,6 +42,7 @@ struct LoadHandler {
         }
         command.rows = load.rows
         command.bytes = load.bytes
+        command.onlyDeletes = load.onlyDeletes
         propose(command)
     }
 

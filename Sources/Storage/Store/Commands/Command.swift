@@ -197,9 +197,9 @@ package enum Command: Equatable, Sendable {
     var need: Need {
         switch self {
         case let .byToken(_, command): command.need
-        case let .write(write): write.operations.allSatisfy { $0.kind == .delete } && write.mark?.isStaged != true ? .urgent : .patient
-        // Readers wait for the steps of a committed load.
-        case let .load(load): [.verb(.abort), .clear, .step].contains(load.action) ? .urgent : .patient
+        case let .write(write): write.operations.allSatisfy { $0.kind == .delete } ? .urgent : .patient
+        // Readers wait for the steps of a committed load, and a beginning ends the writer's abandoned ones.
+        case let .load(load): load.action.isCommit && !load.onlyDeletes ? .patient : .urgent
         case let .openSession(principal): .session(principal)
         case let .catalogue(command): Self.isUrgent(command.change) ? .urgent : .patient
         case let .catalogueChanges(changes, _): changes.allSatisfy(Self.isUrgent) ? .urgent : .patient

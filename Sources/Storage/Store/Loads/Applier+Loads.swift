@@ -149,6 +149,7 @@ extension Applier {
             piece.bytes.removeAll(keepingCapacity: true)
         }
         load.rows += UInt64(write.operations.count)
+        load.onlyDeletes = load.onlyDeletes && write.operations.allSatisfy { $0.kind == .delete }
         load.sum &+= entry.index.rawValue
         load.omitsRows = load.omitsRows || write.omitsRows
         load.touchedAt = entry.time
@@ -191,7 +192,11 @@ extension Applier {
         for row in load.readmitted { try readmit(row, &transaction) }
         load.phase = .committed
         load.committedAt = entry.index
-        try change(ownersLoadOf: load, &transaction) { $0.committedAt = entry.time }
+        try change(ownersLoadOf: load, &transaction) {
+            $0.committedAt = entry.time
+            // Whoever has heard of the commit must not export the records from before it.
+            if $0.state == .idle { $0.state = .applying }
+        }
         guard mayStart else { return try store(load, &transaction, changesPhase: true) }
         try start(&load, at: entry, &transaction)
         try advance(&load, rowsMax: .max, at: entry, &transaction)

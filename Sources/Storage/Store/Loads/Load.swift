@@ -39,6 +39,8 @@ package struct Load: Equatable, Sendable {
     var omitsRows: Bool = false
     /// It fills an empty dataset whose indexes are built afterwards. Nobody else reads or writes there meanwhile.
     var isExclusive: Bool = false
+    /// Whether all its rows are deletions, so that it is taken where space is low.
+    package internal(set) var onlyDeletes: Bool = true
     /// The log time of its last batch, or of its end.
     var touchedAt: LogTime
     /// `AccessPlan.encodedGrants` and `Dataset.shape` at its beginning. The commit needs the same.
@@ -87,7 +89,7 @@ package struct Load: Equatable, Sendable {
         out.write(principal.rawValue)
         out.write(dataset.rawValue)
         out.write(phase.rawValue)
-        for flag in [isOwners, isOvertaken, omitsRows, isExclusive] { out.write(flag) }
+        for flag in [isOwners, isOvertaken, omitsRows, isExclusive, onlyDeletes] { out.write(flag) }
         out.write(touchedAt.milliseconds)
         for count in [rows, bytes, appliedRows, sum, waitingRows, waitingBytes] { out.write(count) }
         out.write(rejected)
@@ -108,6 +110,7 @@ package struct Load: Equatable, Sendable {
         isOvertaken = try reader.readBool()
         omitsRows = try reader.readBool()
         isExclusive = try reader.readBool()
+        onlyDeletes = try reader.readBool()
         touchedAt = LogTime(milliseconds: try reader.readInt64())
         rows = try reader.readUInt64()
         bytes = try reader.readUInt64()

@@ -8,7 +8,8 @@ extension Level {
 
 /// An entry about a load. Its rows come in writes with an `ImportMark`.
 ///
-///     principal u32 | dataset u32 | load u64 | rows u64 | bytes u64 | action u8 (0 a verb, 1 step, 2 clear) | [verb]
+///     principal u32 | dataset u32 | load u64 | rows u64 | bytes u64 | only deletes u8 |
+///     action u8 (0 a verb, 1 step, 2 clear) | [verb]
 package struct LoadCommand: Equatable, Sendable {
     package enum Action: Equatable, Sendable {
         /// By the writer.
@@ -18,7 +19,7 @@ package struct LoadCommand: Equatable, Sendable {
         /// By the leader: removes staged rows of an abandoned load.
         case clear
 
-        package var isCommit: Bool { if case .verb(.commit) = self { true } else { false } }
+        var isCommit: Bool { if case .verb(.commit) = self { true } else { false } }
     }
 
     package var principal: PrincipalID
@@ -28,6 +29,8 @@ package struct LoadCommand: Equatable, Sendable {
     package var action: Action
     /// What a commit or a step is expected to apply. They tell the entry's cost, and change no outcome.
     package var rows: UInt64 = 0, bytes: UInt64 = 0
+    /// Likewise, of a commit: see `Load.onlyDeletes`.
+    package var onlyDeletes: Bool = false
 
     package init(_ action: Action, of load: LogIndex, in dataset: DatasetID, by principal: PrincipalID) {
         self.action = action
@@ -45,6 +48,7 @@ package struct LoadCommand: Equatable, Sendable {
         out.write(principal.rawValue)
         out.write(dataset.rawValue)
         for number in [load.rawValue, rows, bytes] { out.write(number) }
+        out.write(onlyDeletes)
         guard case .verb(let verb) = action else { return out.write(UInt8(action == .step ? 1 : 2)) }
         out.write(UInt8(0))
         verb.encode(into: &out)
@@ -57,12 +61,25 @@ package struct LoadCommand: Equatable, Sendable {
         rows = try reader.readUInt64()
         bytes = try reader.readUInt64()
         guard max(rows, bytes) <= Limits.ownersStagedBytes else { throw .invalid(at: reader.position, "too many rows") }
+        onlyDeletes = try reader.readBool()
         switch try reader.readUInt8() {
         case 0: action = .verb(try LoadVerb(from: &reader))
         case 1: action = .step
         case 2: action = .clear
         default: throw .invalid(at: reader.position - 1, "unknown action of a load")
         }
+    }
+}
+
+extension LogEntry {
+    /// The load whose commit it asks for; nil for any other entry.
+    package var committedLoad: LogIndex? {
+        guard kind == .command else { return nil }
+        var reader = ByteReader(payload.span.bytes)
+        guard (try? Command.readHead(&reader))?.kind == .load, let command = try? LoadCommand(from: &reader) else {
+            return nil
+        }
+        return command.action.isCommit ? command.load : nil
     }
 }
 

@@ -6,7 +6,7 @@ import LMDB
 ///     meta   "loaded" | dataset u32  →  state u8 | time i64 | changed at u64
 package struct OwnersLoad: Equatable, Sendable {
     package enum State: UInt8, Sendable {
-        /// No load of the owner is partly applied.
+        /// No load of the owner is partly applied, or about to be.
         case idle
         /// Each record is as before the load or as after it. Whatever reads many records must wait.
         case applying

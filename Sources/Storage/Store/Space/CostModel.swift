@@ -90,6 +90,7 @@ package struct CostModel: Sendable {
         guard let dataset = catalogue.dataset(load.dataset) else { return SpaceCost() }
         let (rows, bytes) = (Int(clamping: load.rows), Int(clamping: load.bytes))
         guard load.appliedRows > 0 else {
+            if load.onlyDeletes { return SpaceCost() }
             // An entry has no more than its row, and pages are two thirds full.
             let added = dataset.indexes.reduce(bytes + rows * Self.operationBytes / 2) {
                 $0 + min(bytes, rows * Self.entryBytes($1, dataset.schema))

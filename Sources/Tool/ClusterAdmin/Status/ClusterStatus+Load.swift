@@ -55,7 +55,8 @@ extension ClusterStatus {
         let part = max(changes, indexes, loads) * 100 / space.stateLimitBytes
         guard loads <= max(changes, indexes) else {
             return
-                "\(node.name) has filled \(percent) % of [storage] map_size, \(part) % with the rows of unfinished imports"
+                "\(node.name) has filled \(percent) % of [storage] map_size, \(part) % with unfinished imports: "
+                + "repeat them after a minute, or their rows stay for an hour"
         }
         guard changes >= indexes else {
             return "\(node.name) has filled \(percent) % of [storage] map_size, \(part) % with indexes"

@@ -30,7 +30,9 @@ struct SimulatedLoads {
     /// The next command; nil if it is the turn of other work.
     func next(_ view: borrowing ReadView, _ dice: inout Dice) throws(StoreError) -> Command? {
         guard view.catalogue.level.knowsLoads, dice.permille(600) else { return nil }
-        guard let dataset = view.catalogue.dataset(code: "stock")?.id, dice.permille(970) else { return Self.file(&dice) }
+        guard let dataset = view.catalogue.dataset(code: "stock")?.id, dice.permille(970) else {
+            return Self.file(&dice)
+        }
         switch dice.below(12) {
         case 0: return .write(Self.write([.erasure(of: Self.key(dice.below(8)), in: dataset)]))
         case 1: return .write(Self.write([Self.put(in: dataset, -1 - dice.below(4), value: Int64(dice.below(100)))]))
@@ -112,7 +114,8 @@ struct SimulatedLoads {
     }
 
     private static func sum(in view: borrowing ReadView) throws(StoreError) -> Int {
-        guard let dataset = view.catalogue.dataset(code: "stock"), let owner = view.catalogue.principal(ModelState.owner)
+        guard let dataset = view.catalogue.dataset(code: "stock"),
+            let owner = view.catalogue.principal(ModelState.owner)
         else { return 0 }
         let plan = AccessPlan.compile(for: owner, dataset: dataset, in: view.catalogue, at: view.state.time)
         var sum: Int = 0
