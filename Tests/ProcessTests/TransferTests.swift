@@ -143,7 +143,7 @@ extension ProcessTests {
         #expect(narrowed.status == 65 && narrowed.errors.contains("your rights"), "\(narrowed.errors)")
         #expect(!Files.exists(out))
         let resumed: CommandResult = try await export(["--resume"], where: "name <> 'x'", limit: 5)
-        #expect(resumed.status == 0, "\(resumed.errors)")
+        #expect(resumed.status == 2 && resumed.errors.contains("not of one moment"), "\(resumed.errors)")
         #expect(try Files.bytes(out) == csv)
     }
 }

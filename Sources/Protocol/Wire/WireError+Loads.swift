@@ -3,7 +3,7 @@ extension WireError {
     /// `invalidRequest`.
     package static let erased: WireError = .init(
         3012, .invalidRequest, "the record was erased, and an import does not bring it back",
-        "bản ghi đã bị xóa hẳn, và việc nhập tệp không khôi phục nó")
+        "bản ghi đã bị xóa hẳn, và việc nhập tệp không đưa nó trở lại")
 
     /// `LOAD_OUTDATED`, 3013: the load has changed nothing, and must begin again. Its `code` is `conflict`.
     package static let loadOutdated: WireError = .init(

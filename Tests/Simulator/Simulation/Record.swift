@@ -221,6 +221,7 @@ struct Record {
             guard entry.kind == .command else { return false }
             switch try? Command(decoding: entry.payload) {
             case let .write(write): return write.operations.contains { $0.dataset == ModelState.dataset && (key == nil || $0.key == key) }
+            case let .load(load): return load.dataset == ModelState.dataset
             case .openSession, .mark, .gaps, .fence, .shares, .indexStep, .indexHint: return false
             default: return true
             }

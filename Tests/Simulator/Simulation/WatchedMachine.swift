@@ -108,7 +108,9 @@ final class WatchedMachine: StateMachine, @unchecked Sendable {
             let text = try store.withReadView { view throws(StoreError) in
                 if world.settings.hasStewards { try world.audit(view, of: node) }
                 try world.upgrade?.audit(view, of: node)
-                return try view.figures().filter { $0.figures.records > 0 && ![StewardsWorkload.bulk, UpgradeWorkload.dataset].contains($0.dataset) }.map { "\($0.dataset) \($0.figures.records) \($0.figures.digest)" }
+                // These have oracles of their own.
+                let others = [StewardsWorkload.bulk, UpgradeWorkload.dataset, view.catalogue.dataset(code: "stock")?.id]
+                return try view.figures().filter { $0.figures.records > 0 && !others.contains($0.dataset) }.map { "\($0.dataset) \($0.figures.records) \($0.figures.digest)" }
                     .joined(separator: ";")
             }
             world.record.compare(figures: text, at: index, of: node, world)

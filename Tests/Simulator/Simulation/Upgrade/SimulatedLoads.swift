@@ -15,6 +15,7 @@ struct SimulatedLoads {
         let number: LogIndex
         var keys: [[UInt8]] = []
         var sum: UInt64 = 0
+        var isRefused: Bool = false
     }
 
     /// The outcomes of the entries about `stock`, which all nodes must have too.
@@ -44,7 +45,7 @@ struct SimulatedLoads {
         guard let load = dice.permille(800) ? staging.first : staging.last else {
             return Self.verb(in: dataset, .begin(readmitting: []), LogIndex(0))
         }
-        if dice.permille(30) { return Self.verb(in: dataset, .abort, load.number) }
+        if dice.permille(load.isRefused ? 400 : 30) { return Self.verb(in: dataset, .abort, load.number) }
         if load.keys.count > Limits.smallLoadRows || dice.permille(80) {
             return Self.verb(in: dataset, .commit(.init(sum: load.sum)), load.number)
         }
@@ -69,8 +70,8 @@ struct SimulatedLoads {
                 for key in staging[place].keys where !erased.contains(key) { records[key] = Int64(load.load.rawValue) }
                 hasChanged = true
             }
-            // A refused commit may leave the load open. It is then left to expire.
-            staging.remove(at: place)
+            // Another client's commit may still succeed after a refused one.
+            if isTaken { staging.remove(at: place) } else { staging[place].isRefused = true }
         default: return
         }
         outcomes[index] = outcome

@@ -30,11 +30,15 @@ struct HistoryLoader {
         dataset = found
     }
 
-    mutating func advance() throws {
+    /// - Parameter mayStep: if not, a committed load stays as it is.
+    mutating func advance(mayStep: Bool) throws {
         let step = try history.store.withReadView { [dataset] view throws(StoreError) in
             try view.nextEntry(toFinishLoadsOf: dataset)
         }
-        if let step { return try _ = take(Command(decoding: step.payload)) }
+        if let step {
+            if mayStep { _ = try take(Command(decoding: step.payload)) }
+            return
+        }
         guard let load else {
             (load, staged, sum) = (try take(verb(.begin(readmitting: erased))), 0, 0)
             return

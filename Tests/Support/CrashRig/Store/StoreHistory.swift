@@ -51,7 +51,7 @@ final class StoreHistory {
         if hasIndexes { try load(dataset) }
         var loader: HistoryLoader? = hasLoads ? try HistoryLoader(self) : nil
         for turn in 0..<count {
-            if turn < 60 { try loader?.advance() }
+            if turn < 90 { try loader?.advance(mayStep: turn % 3 == 0) }
             if turn == 18 { try apply(.level(.newest, actor: PrincipalID(2))) }
             if hasIndexes { try interleave(turn, dataset) }
             let isDelete = random.next() % 4 == 0
