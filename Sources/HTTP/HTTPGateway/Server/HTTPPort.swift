@@ -95,6 +95,8 @@ package final class HTTPPort: Sendable {
 
     /// Listens, and returns the port, which is the system's choice if 0 was asked for.
     package func start(_ address: Endpoint) async throws -> Int {
+        // Swift 6.3's runtime can crash when two threads are the first to use the decoder's generic class at once.
+        _ = Self.decoder()
         let channel = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .serverChannelOption(.backlog, value: 1_024)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -117,15 +119,19 @@ package final class HTTPPort: Sendable {
             let begun = tls?.begin()
             try IdleMemory.add(to: channel, tls: try begun?.context.context())
             begun?.trust.watch(channel, endsWithCertificate: true)
-            var limits = NIOHTTPDecoderLimitConfiguration()
-            limits.maxHeaderFieldSize = Limits.webHeaderBytes
-            limits.maxHeaderListSize = Limits.webHeaderBytes
-            let decoder = ByteToMessageHandler(
-                HTTPRequestDecoder(leftOverBytesStrategy: .dropBytes, limitConfiguration: limits))
+            let decoder = Self.decoder()
             try pipeline.addHandler(decoder)
             try pipeline.addHandler(
                 HTTPConnection(responder: responder, settings: settings, decoder: pipeline.context(handler: decoder)))
         }
+    }
+
+    @inline(never)
+    private static func decoder() -> ByteToMessageHandler<HTTPRequestDecoder> {
+        var limits = NIOHTTPDecoderLimitConfiguration()
+        limits.maxHeaderFieldSize = Limits.webHeaderBytes
+        limits.maxHeaderListSize = Limits.webHeaderBytes
+        return ByteToMessageHandler(HTTPRequestDecoder(leftOverBytesStrategy: .dropBytes, limitConfiguration: limits))
     }
 
     /// Takes no new connections, and waits until the requests in flight are answered.
