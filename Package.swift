@@ -241,7 +241,7 @@ let product: [Target] = [
     module("Sources/Base/Volumes", uses: ["Core", "CKhoPlatform", "CStatx"]),
     module("Sources/Base/Configuration", uses: ["Core"]),
     module("Sources/Base/Cryptography", uses: ["Core", "COpenSSL"]),
-    module("Sources/Base/Compression", uses: ["Core", "CZlib"]),
+    module("Sources/Base/Compression", uses: ["Core", "CISAL", "CZlib"]),
     module("Sources/Base/Prometheus", uses: ["Core"]),
     module("Sources/Base/JSON", uses: ["Core"]),
     module("Sources/Base/Threads", uses: ["Core", "CKhoPlatform"]),
@@ -255,6 +255,7 @@ let product: [Target] = [
     systemLibrary("Sources/Base/CLMDB", pkgConfig: "lmdb", apt: "liblmdb-dev"),
     systemLibrary("Sources/Base/COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
     systemLibrary("Sources/Base/CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
+    systemLibrary("Sources/Base/CISAL", pkgConfig: "libisal", apt: "libisal-dev"),
     systemLibrary("Sources/Base/CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
 ]
 
@@ -376,7 +377,8 @@ let testTargets: [Target] = [
             "Deploy", "NodeFiles", "Imports",
             "StewardPages", "HTTPGateway", "Inference", "Tabular", "Stewardship", "Gate", "Reads", "Peers", "Admission",
             "Replica", "Raft", "Archive", "Backup", "Disclosures", "SegmentLog", "Store", "LMDB", "AdminWire", "Wire",
-            "Tokens", "Access", "Catalogue", "Records", "Configuration", "Cryptography", "JSON", "Core", "Checks",
+            "Tokens", "Access", "Catalogue", "Records", "Configuration", "Cryptography", "JSON", "Compression", "Core",
+            "Checks",
         ], exclude: ["README.md", "run", "Driver", "Cases"]),
 
     // Tool.

@@ -47,6 +47,7 @@ import Testing
         "CLMDB": ["LMDB"],
         "CXLSConverter": ["Tabular"],
         "CZlib": ["Compression"],
+        "CISAL": ["Compression"],
         "CEpoll": ["ServerSockets"],
         "CSpawn": ["LocalCluster", "Tabular"],
         "COpenSSL": ["Cryptography"],

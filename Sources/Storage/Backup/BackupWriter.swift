@@ -1,3 +1,4 @@
+import Compression
 import Core
 import Cryptography
 
@@ -31,11 +32,11 @@ package struct BackupWriter: Sendable {
     /// What the file begins with. Called once, before anything else.
     package mutating func beginning() -> [UInt8] { head + frame(description, .description) }
 
-    /// The bytes for the next chunk, of at most `Limits.peerFrameBytes`. Costs the compressing, some 4 ms for a MiB.
+    /// The bytes for the next chunk, of at most `Limits.peerFrameBytes`. Costs the compressing, some 3 ms for a MiB.
     package mutating func bytes(for chunk: [UInt8]) -> [UInt8] {
         invariant(chunk.count <= BackupFormat.chunkBytesMax, "a chunk of \(chunk.count) bytes for a backup")
         // Pieces are written beside the writes that they hold.
-        let compressed = kind == .backup || Deflate.isWorthwhile(chunk) ? Deflate.compressed(chunk) : nil
+        let compressed = kind == .backup || Deflate.isWorthwhile(chunk) ? BlockDeflater.compressed(chunk) : nil
         var plain = ByteWriter(capacity: 5 + (compressed ?? chunk).count)
         plain.write(UInt8(compressed == nil ? 0 : 1))
         plain.write(UInt32(chunk.count))

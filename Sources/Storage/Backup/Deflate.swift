@@ -2,21 +2,12 @@ import Compression
 
 /// zlib's format (RFC 1950), for blocks of 64 KiB and more. Its speed on one processor bounds that of a backup.
 enum Deflate {
-    /// The bytes compressed; nil if they would not be smaller.
-    static func compressed(_ bytes: [UInt8]) -> [UInt8]? {
-        guard !bytes.isEmpty else { return nil }
-        var stream: ZlibStream = .init(deflating: .zlib, level: 1)
-        var (input, output): (ArraySlice<UInt8>, [UInt8]) = (bytes[...], [])
-        let step: ZlibStream.Step = stream.step(&input, appendingTo: &output, bytesMax: bytes.count, isLast: true)
-        return step.outcome == .ended && output.count < bytes.count ? output : nil
-    }
-
-    /// False for a large input of which a sample does not shrink by half. zlib is slowest where it gains least.
+    /// False for a large input of which a sample does not shrink by half. Deflating is slowest where it gains least.
     static func isWorthwhile(_ bytes: [UInt8]) -> Bool {
         let sampleBytes: Int = 16 << 10
         guard bytes.count >= 4 * sampleBytes else { return true }
         let sample: [UInt8] = Array(bytes[(bytes.count / 2)...].prefix(sampleBytes))
-        return (compressed(sample) ?? sample).count <= sampleBytes / 2
+        return (BlockDeflater.compressed(sample) ?? sample).count <= sampleBytes / 2
     }
 
     /// The bytes that were compressed, which are exactly `count`; nil if they are not. Takes no more memory than that.

@@ -1,4 +1,5 @@
 @testable import Backup
+import Compression
 import Core
 
 /// A backup's file, as it comes back from wherever it lay. A sealed frame is not forged by chance, so bytes are also sealed before they are read.
@@ -23,7 +24,7 @@ let backupTargets = [
         seeds: {
             let description = BackupDescription(cluster: ClusterID(high: 1, low: 2), clusterName: "thu", node: "n1", version: "1", time: 3, snapshot: [4]).encoded()
             let stored: [UInt8] = [0, 0, 0, 0, 2, 8, 9]
-            let compressed: [UInt8] = [1, 0, 0, 1, 0] + (Deflate.compressed([UInt8](repeating: 7, count: 256)) ?? [])
+            let compressed: [UInt8] = [1, 0, 0, 1, 0] + (BlockDeflater.compressed([UInt8](repeating: 7, count: 256)) ?? [])
             func frame(_ kind: UInt8, _ plain: [UInt8]) -> [UInt8] { [kind, UInt8(plain.count >> 8), UInt8(plain.count & 255)] + plain }
             let end = [UInt8](repeating: 0, count: 7)
             return [
