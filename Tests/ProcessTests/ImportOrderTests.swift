@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import Harness
+import JSON
 import KhoClient
 import Testing
 
@@ -32,6 +33,8 @@ extension ProcessTests {
         (["24,Tỉnh,", "1,Xã,24", "2,Xã,24", "3,Thôn,2", "4,Thôn,1"], [Int]()),
         (["4,Thôn,1", "3,Thôn,2", "2,Xã,24", "1,Xã,24", "24,Tỉnh,"], []),
         (["6,Thôn,5", "5,Thôn,4", "4,Thôn,3", "3,Thôn,2", "2,Xã,1", "1,Tỉnh,"], []),
+        // By the names of other rows, of which one stands for two codes.
+        (["4,Thôn,xã nam", "3,Xã Nam,Tỉnh", "1,Tỉnh,", "5,Thôn,Tỉnh", "6,Xóm,Thôn"], [6]),
         (
             ["1,Tỉnh,", "2,Xã,9", "3,Xã,1", "many,cells,here,1", "4,Thôn,2", "5,Xã,6", "6,Xã,5", "7,Xã,1"],
             [3, 5, 6, 7, 8]
@@ -52,6 +55,25 @@ extension ProcessTests {
             ? []
             : try Files.text(rejects).split(separator: "\r\n").dropFirst().compactMap { Int($0.prefix { $0 != "," }) }
         #expect(named == refused)
+    }
+
+    @Test func aNameOfAnotherRowIsNeverGuessed() async throws {
+        let world = try await World.ready()
+        let code = try await units(world)
+        func counts(_ lines: String, _ options: String...) async throws -> [Int64?] {
+            let file = "\(world.folder)/\(code).csv"
+            try Files.write("code,name,parent\n" + lines, to: file)
+            let result = try await world.run(
+                ["import", code, "-f", file, "-o", "json"] + options, as: DemoCatalogue.home.identity)
+            var reader = JSONReader(Array(result.output.utf8), file: "")
+            let summary = try reader.whole()
+            return [summary[options.isEmpty ? "written" : "new"]?.int, summary["rejected"]?.int]
+        }
+        #expect(try await counts("2,Xã,Tỉnh\n1,Tỉnh,\n", "--diff") == [2, 0])
+        // The rejected row has the same name as the first.
+        #expect(try await counts("1,Tân Yên,\n2,Tân Yên,,more\n3,Thôn,Tân Yên\n4,Xóm,\n") == [2, 2])
+        // A stored code and a new one have it.
+        #expect(try await counts("5,Xóm,\n6,Ấp,Xóm\n") == [1, 1])
     }
 
     /// More rows than wait for a last try.

@@ -56,6 +56,7 @@ struct BatchOutcome: Sendable {
         duplicates += other.duplicates
         splitLines.formUnion(other.splitLines)
         changes += other.changes
+        changedAt = [changedAt, other.changedAt].compactMap(\.self).max()
         index = max(index, other.index)
         failure = failure ?? other.failure
     }
@@ -84,8 +85,6 @@ struct BatchSender: Sendable {
     var mark: ImportMark?
     let target: ImportTarget
     private let options: ImportOptions
-    /// Whether a field's codes are the dataset's own keys.
-    private let namesItself: Bool
     private let comparison: BatchComparison
     /// Whether an export may show the writer what it must not write, so that such rows are compared first.
     let readsMoreThanItWrites: Bool
@@ -95,13 +94,15 @@ struct BatchSender: Sendable {
         timeout = options.timeout
         self.options = options
         target = ImportTarget(dataset)
-        namesItself = dataset.schema.fields.contains { $0.codeList == dataset.id }
         comparison = BatchComparison(
             rules: RecordComparison(dataset, versions, options),
             codes: CodeTableReader(client: client, dataset: dataset, options),
             reader: RecordOperations(client: client, dataset: dataset, options), isPlan: options.isPlan)
         readsMoreThanItWrites = dataset.importTerms?.readsMore == true && options.plannedWrite == nil
     }
+
+    /// The stored codes of the dataset's fields.
+    func codes() async -> CodeTable { await comparison.codes.table() }
 
     /// A batch takes effect as a whole or not at all. Where a node refuses one of its records, the rest is sent without it, in halves as long as
     /// more is refused, so that a file in which every record is wrong does not send each of them hundreds of times.
@@ -124,14 +125,13 @@ struct BatchSender: Sendable {
         }
         while !rest.isEmpty {
             if exchange(&mustCompare, with: false) {
+                for index in rest.indices { rest[index].decode() }
                 do throws(KhoError) { rest = try await comparison.writes(among: Array(rest), &outcome)[...] } catch {
                     outcome.failure = error
                     return outcome
                 }
                 continue
             }
-            // A load checks such codes only when it is too late to send the row again.
-            if mayHaveNames, namesItself, mark?.isStaged == true { await replaceNames() }
             let part = rest.prefix(size)
             var additions: Set<[UInt8]> = []
             do throws(KhoError) {
@@ -289,7 +289,7 @@ struct BatchSender: Sendable {
             guard additions.contains(record.key) else { return nil }
             // The field is unique, and the caller lacks `probe`. A file without it can still update records.
             if let field = error.field {
-                return record.values.contains { $0.0 == field } ? nil : one(place, nil, .refused, error.detail)
+                return record.fields.contains(field) ? nil : one(place, nil, .refused, error.detail)
             }
             let advice =
                 target.addsRecords ? "there is no such record that you may see, and your rights do not cover this one"

@@ -8,7 +8,7 @@ extension DatasetDescription {
 
     /// The reject of a row that lacks a field, for a writer that `needsEveryField`.
     func rejectOfIncomplete(_ record: MappedRecord) -> Reject? {
-        let missing = schema.fields.first { field in !record.values.contains { $0.0 == field.id } }
+        let missing = schema.fields.first { [named = record.fields] in !named.contains($0.id) }
         let message = "without the right to get or scan, a row must name every field: give this one a value, or null"
         return missing.map { Reject(line: record.line, column: $0.name, rule: .refused, message: message) }
     }

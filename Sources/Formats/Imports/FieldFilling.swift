@@ -78,6 +78,7 @@ package final class FieldFilling: RecordSource {
             let target = targets[record.key]
             let empty = target?.emptyFields ?? []
             // A number that is to be filled in itself has nothing to be compared with.
+            record.decode()
             let stated = record.values.first { $0.0 == person && !empty.contains($0.0) }
             record.values.removeAll { !empty.contains($0.0) || $0.1 == Value.null }
             if let target, !record.values.isEmpty {

@@ -7,20 +7,42 @@ import KhoClient
 struct HeldRecords {
     /// The fields whose code list is the dataset itself.
     private let fields: Set<FieldID>
+    private let nameFields: [FieldID]
+    /// The codes and names of all rows so far.
+    private var rows: CodeTable.List = CodeTable.List()
     private var records: [MappedRecord] = []
     /// The approximate size of the held records in frames.
     private(set) var bytes = 0
 
     init(of dataset: DatasetDescription) {
         fields = Set(dataset.schema.fields.filter { $0.codeList == dataset.id }.map(\.id))
+        nameFields = dataset.nameFields
     }
 
     /// Keeps the record if it names another one; false if it can be sent at once.
     mutating func hold(_ record: MappedRecord) -> Bool {
-        guard !fields.isEmpty, !codes(record).isEmpty else { return false }
+        guard !fields.isEmpty else { return false }
+        if rows.codes.count < CodeTable.codesMax {
+            let values = record.values
+            let names = nameFields.compactMap { field in values.first { $0.0 == field }?.1.text }
+            rows.add(String(decoding: record.key, as: UTF8.self), names: names)
+        }
+        guard !codes(record).isEmpty else { return false }
         records.append(record)
         bytes += record.wireBytes
         return true
+    }
+
+    /// Puts codes in place of names, which may be those of the file's own rows. A load checks these codes only when it
+    /// is too late to send a row again.
+    ///
+    /// - Parameter hasAllRows: whether each row of the file was given to `hold`.
+    mutating func replaceNames(by stored: CodeTable, hasAllRows: Bool) {
+        var table = CodeTable()
+        for field in fields where rows.codes.count < CodeTable.codesMax {
+            table.lists[field] = stored.lists[field]?.updated(by: rows, areAll: hasAllRows)
+        }
+        for index in records.indices { records[index].values = table.withCodes(records[index].values, inOwnList: true) }
     }
 
     private func codes(_ record: MappedRecord) -> [[UInt8]] {
@@ -63,7 +85,8 @@ struct HeldRecords {
 extension MappedRecord {
     /// The record's approximate size in a frame.
     var wireBytes: Int {
-        values.reduce(32 + key.count) { sum, field in
+        if let encoded { return 32 + key.count + encoded.byteCount }
+        return values.reduce(32 + key.count) { sum, field in
             switch field.1 {
             case let .string(text): sum + 7 + text.utf8.count
             case let .bytes(bytes): sum + 7 + bytes.count

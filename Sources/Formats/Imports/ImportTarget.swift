@@ -43,7 +43,7 @@ final class ImportTarget: Sendable {
     ) -> FieldDefinition? {
         guard dataset.describedAt != first.describedAt else { return nil }
         return first.schemaWithPausedFields.fields.first { field in
-            !isUnchanged(field, in: dataset.schema) && records.contains { $0.values.contains { $0.0 == field.id } }
+            !isUnchanged(field, in: dataset.schema) && records.contains { $0.fields.contains(field.id) }
         }
     }
 

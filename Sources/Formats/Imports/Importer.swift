@@ -61,6 +61,8 @@ package final class Importer {
     var splitLines: Set<Int> = []
     /// A row may be that of any record, so a mirror must remove none.
     private var hasUnreadableKey: Bool = false
+    /// A row was rejected before it became a record.
+    private var hasRejectedRow: Bool = false
     var removed: Int?
     var spared: [MirrorPlan.Surplus] = []
     private var sample: [MappedRecord] = []
@@ -169,6 +171,7 @@ package final class Importer {
     /// Sends the records that were held, and settles what waited for them.
     private func release() async {
         guard firstHeld != nil, nextToSettle == nextNumber else { return }
+        if options.takesNames { held.replaceNames(by: await sender.codes(), hasAllRows: isAtEnd && !hasRejectedRow) }
         let (groups, circle) = held.release()
         for group in groups {
             guard let outcome = await write(group) else { return }
@@ -185,6 +188,7 @@ package final class Importer {
             unsettled.add(outcome)
         }
         unsettled.rejects.sort { $0.line < $1.line }
+        unsettled.changes.sort { $0.line < $1.line }
         if !isAtEnd, fault == nil {
             for place in unsettled.rejects.indices where unsettled.rejects[place].rule == .schema(.notInCodeList) {
                 unsettled.rejects[place].message += "; if a later line has the code, import the file again"
@@ -281,7 +285,7 @@ package final class Importer {
                     continue
                 }
                 if options.isDryRun, sample.count < Self.sampleRecords { sample.append(record) }
-                if !options.isDryRun, held.hold(record) {
+                if !options.isDryRun || options.isPlan, held.hold(record) {
                     firstHeld = firstHeld ?? batch.number
                     waiting += 1
                     continue
@@ -290,6 +294,7 @@ package final class Importer {
                 batch.records.append(record)
             }
         }
+        if !batch.rejects.isEmpty { hasRejectedRow = true }
         return batch
     }
 

@@ -28,40 +28,32 @@ struct RecordOperations: Sendable {
     func operations(_ records: ArraySlice<MappedRecord>) async throws(KhoError) -> [WriteOperation] {
         if let plannedWrite { return records.map(plannedWrite) }
         // A writer may name every field that it knows of, and still not all.
-        let partial = records.filter { $0.planned == nil && (!kept($0).isEmpty || onlyUpdates) }.map(\.key)
+        func isPartial(_ record: MappedRecord) -> Bool {
+            record.planned == nil && (onlyUpdates || !kept(record).isEmpty)
+        }
+        let partial = records.filter(isPartial).map(\.key)
         let existing = partial.isEmpty ? [] : try await existing(among: partial)
-        let incomplete = Set(partial)
         return records.map { record in
-            var fields = record.values.map { WriteOperation.Field($0.0, $0.1) }
+            var operation = WriteOperation(kind: .put, dataset: dataset.id, key: record.key)
+            if let encoded = record.encoded {
+                encoded.fill(&operation)
+            } else {
+                operation.fields = record.values.map { WriteOperation.Field($0.0, $0.1) }
+            }
             if let planned = record.planned {
-                var operation = WriteOperation(
-                    kind: planned.kind, dataset: dataset.id, key: record.key, condition: planned.condition,
-                    fields: fields)
-                operation.shownDigest = planned.shownDigest
-                return operation
+                (operation.kind, operation.condition, operation.shownDigest) = planned
+            } else if !partial.isEmpty, isPartial(record) {
+                if existing.contains(record.key) { operation.kind = .update } else { operation.condition = .absent }
+                guard operation.kind == .update, isWhole else { return operation }
+                let cleared = dataset.schema.mask.subtracting(keptFields).subtracting(record.fields)
+                operation.fields += cleared.fields.map { WriteOperation.Field($0, .null) }
             }
-            guard existing.contains(record.key) else {
-                return WriteOperation(
-                    kind: .put, dataset: dataset.id, key: record.key,
-                    condition: incomplete.contains(record.key) ? .absent : .none, fields: fields)
-            }
-            if isWhole {
-                let kept = kept(record)
-                for field in dataset.schema.fields
-                where !kept.contains(field.id) && !fields.contains(where: { $0.id == field.id }) {
-                    fields.append(.init(field.id, .null))
-                }
-            }
-            return WriteOperation(kind: .update, dataset: dataset.id, key: record.key, fields: fields)
+            return operation
         }
     }
 
     /// Fields that the record does not name and that keep their values.
-    private func kept(_ record: MappedRecord) -> FieldMask {
-        var named = FieldMask()
-        for index in record.values.indices { named.insert(record.values[index].0) }
-        return keptFields.subtracting(named)
-    }
+    private func kept(_ record: MappedRecord) -> FieldMask { keptFields.subtracting(record.fields) }
 
     /// The keys whose records exist and are visible to the caller.
     func existing(among keys: [[UInt8]]) async throws(KhoError) -> Set<[UInt8]> {

@@ -29,10 +29,11 @@ extension Schema {
     /// - Parameters:
     ///   - bytes: those that the operation was read from.
     ///   - old: the record whose values stay where the operation gives none; without one they are null.
+    ///   - onlyChecks: nothing is appended, even if the values are right.
     /// - Throws: what `check` throws for the same values. Nothing is appended then.
     package func append(
         recordOf operation: EncodedOperation, in bytes: RawSpan, over old: borrowing RecordView?,
-        modifiedAt index: LogIndex, time: LogTime, level: Level, to out: inout [UInt8]
+        modifiedAt index: LogIndex, time: LogTime, level: Level, to out: inout [UInt8], onlyChecks: Bool = false
     ) throws(SchemaViolation) {
         invariant(operation.fields.upperBound <= bytes.byteCount, "an operation is looked for in other bytes")
         let old = copy old
@@ -42,7 +43,7 @@ extension Schema {
             output.withUnsafeMutableBufferPointer { buffer, count in
                 let record = UnsafeMutableRawBufferPointer(buffer)
                 violation = locate(operation, in: bytes, level: level, record)
-                guard violation == nil else { return }
+                guard violation == nil, !onlyChecks else { return }
                 count = fill(record, from: bytes, over: old)
                 let whole = UnsafeMutableRawBufferPointer(rebasing: record[..<count])
                 seal(whole, contentBytes: count - start, key: bytes.extracting(operation.key), index, time)

@@ -46,16 +46,7 @@ public enum TextRules {
     /// all of these are in NFC however they stand together, as none combines with what stands before it and none is
     /// excluded (NFC_Quick_Check in DerivedNormalizationProps.txt, Unicode 15).
     static func isComposedLatin(_ utf8: UnsafeBufferPointer<UInt8>) -> Bool {
-        var i = 0
-        while i < utf8.count {
-            switch utf8[i] {
-            case 0x00...0x7F: i += 1
-            case 0xC2...0xCB: i += 2
-            case 0xE1 where i + 1 < utf8.count && (0xB8...0xBB).contains(utf8[i + 1]): i += 3
-            default: return false
-            }
-        }
-        return true
+        isPlain(RawSpan(_unsafeBytes: UnsafeRawBufferPointer(utf8)))
     }
 
     /// Whether the bytes are well-formed UTF-8 of the scalars that `isComposedLatin` takes, and so in NFC: found by one look at each byte, and at many at
@@ -63,23 +54,32 @@ public enum TextRules {
     @inline(__always)
     package static func isPlain(_ bytes: borrowing RawSpan) -> Bool { bytes.withUnsafeBytes(isASCII) || isLatin(bytes) }
 
+    /// An automaton without branches, which would be mispredicted at each accent. A state is a shift: at that shift, the
+    /// word of a byte has the next state. State 0 is the refusal, and no byte leaves it.
+    private enum Latin {
+        static var whole: UInt64 { 6 }
+        static var lacksOne: UInt64 { 12 }
+        static var afterE1: UInt64 { 18 }
+        static let words: [UInt64] = (0...255).map { (byte: UInt8) in
+            switch byte {
+            case 0x00...0x7F: whole << whole
+            case 0xB8...0xBB: whole << lacksOne | lacksOne << afterE1
+            case 0x80...0xBF: whole << lacksOne
+            case 0xC2...0xCB: lacksOne << whole
+            case 0xE1: afterE1 << whole
+            default: 0
+            }
+        }
+    }
+
     @inline(never)
     private static func isLatin(_ bytes: borrowing RawSpan) -> Bool {
         bytes.withUnsafeBytes { bytes in
-            var i = 0
-            while i < bytes.count {
-                let first = bytes[i]
-                if first < 0x80 {
-                    i += 1
-                } else if (0xC2...0xCB).contains(first) {
-                    guard i + 1 < bytes.count, bytes[i + 1] & 0xC0 == 0x80 else { return false }
-                    i += 2
-                } else {
-                    guard first == 0xE1, i + 2 < bytes.count, (0xB8...0xBB).contains(bytes[i + 1]), bytes[i + 2] & 0xC0 == 0x80 else { return false }
-                    i += 3
-                }
+            Latin.words.withUnsafeBufferPointer { words in
+                var state = Latin.whole
+                for byte in bytes { state = words[Int(byte)] &>> state }
+                return state & 63 == Latin.whole
             }
-            return true
         }
     }
 

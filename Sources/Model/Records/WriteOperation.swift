@@ -53,6 +53,8 @@ public struct WriteOperation: Equatable, Sendable {
     public var condition: WriteCondition
     public var fields: [Field]
     private var isMarked: Bool = false
+    /// See `EncodedFields`. They are sent before `fields`.
+    var encodedCount: UInt16 = 0, encodedFields: [UInt8] = []
     /// With the condition `absent`: the write is refused if any record of the dataset was erased after this index.
     package var noErasureAfter: LogIndex?
     /// With the condition `none`: the write is refused unless the writer sees the record, and the
@@ -119,7 +121,8 @@ public struct WriteOperation: Equatable, Sendable {
             out.write(UInt8(3))
             out.write(index.rawValue)
         }
-        out.write(UInt16(fields.count))
+        out.write(encodedCount + UInt16(fields.count))
+        if encodedCount > 0 { out.write(raw: encodedFields) }
         for field in fields {
             out.write(inMemory: (field.id.rawValue.bigEndian, field.value.kind?.rawValue ?? 0))
             out.write(field.value.encodedLength)

@@ -20,6 +20,18 @@ package struct CodeTable: Sendable {
             for name in Set(names.map { $0.lowercased() }) { named[name, default: []].append(code) }
         }
 
+        /// The list after these rows are written. A row without a name keeps the stored one.
+        ///
+        /// - Parameter areAll: otherwise another row may have a new name too, so that it stands for no code.
+        func updated(by rows: List, areAll: Bool) -> List {
+            var list = List(coming: coming)
+            for (code, names) in codes.merging(rows.codes, uniquingKeysWith: { $1.isEmpty ? $0 : $1 }) {
+                list.add(code, names: names)
+            }
+            if !areAll { list.named = list.named.filter { named[$0.key] == $0.value } }
+            return list
+        }
+
         fileprivate func has(_ code: String) -> Bool {
             codes[code] != nil || coming?.contains(Array(code.utf8)) == true
         }
@@ -30,9 +42,12 @@ package struct CodeTable: Sendable {
     var lists: [FieldID: List] = [:]
 
     /// The values, with its code for each name that only one code has.
-    package func withCodes(_ values: [(FieldID, Value)]) -> [(FieldID, Value)] {
+    ///
+    /// - Parameter inOwnList: also where the list is the dataset itself, whose names a file may change.
+    package func withCodes(_ values: [(FieldID, Value)], inOwnList: Bool = false) -> [(FieldID, Value)] {
         values.map { field, value in
-            guard let list = lists[field], case .string(let text) = value, !list.has(text),
+            guard let list = lists[field], inOwnList || list.coming == nil, case .string(let text) = value,
+                !list.has(text),
                 let codes = list.named[text.lowercased()], codes.count == 1
             else { return (field, value) }
             return (field, .string(codes[0]))
@@ -83,6 +98,14 @@ extension CodeTable {
     }
 }
 
+extension DatasetDescription {
+    /// The fields of a code list with a code's Vietnamese and its English name, unless they are personal.
+    var nameFields: [FieldID] {
+        let fields = schema.fields.filter { $0.sensitivity < .personal }
+        return [false, true].compactMap { fields.nameField(inEnglish: $0)?.id }
+    }
+}
+
 /// Reads an import's `CodeTable` once, when the first batch needs it.
 final class CodeTableReader: Sendable {
     private let client: KhoClient
@@ -119,8 +142,7 @@ final class CodeTableReader: Sendable {
             !described.hasPersonalKey,
             described.summary?.figures != nil || described.sharing != .sharedOnRequest
         else { return nil }
-        let fields = described.schema.fields.filter { $0.sensitivity < .personal && options.takesNames }
-        let names = [false, true].compactMap { fields.nameField(inEnglish: $0)?.id }
+        let names = options.takesNames ? described.nameFields : []
         var list = CodeTable.List()
         let reading = ReadOptions(fields: names, context: options.context, deadline: options.timeout)
         for try await record in client.scan(id, Selection(), reading) {

@@ -73,6 +73,16 @@ struct CellReader {
         return try written(kind, text, field, column)
     }
 
+    /// Whether `value` certainly gives a text field exactly these bytes, as it does for most cells. Whatever it removes
+    /// or interprets begins with a sign, has white space at one end, or is a word for no value.
+    func isLiteral(_ kind: FileCell.Kind, _ text: UnsafeRawBufferPointer, in column: Reading.Column) -> Bool {
+        guard kind == .text || kind == .string, let first = text.first, let last = text.last else { return false }
+        let beginsWord = first &- 0x30 < 10 || (first | 0x20) &- 0x61 < 26 || first &- 0xC3 < 4 || first == 0xE1
+        return beginsWord && (last &- 0x21 < 0x5F || text.trimmed.count == text.count) && text.count >= column.digits
+            && !column.isDamaged && column.nulls.isEmpty && reading.nulls.isEmpty && !Words.isNull(text)
+            && TextRules.isPlain(RawSpan(_unsafeBytes: text))
+    }
+
     // MARK: As somebody wrote it
 
     private func written(

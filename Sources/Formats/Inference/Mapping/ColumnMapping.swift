@@ -5,8 +5,8 @@ import Tabular
 /// A record in progress: what was found, and what is wrong with it.
 struct RecordDraft {
     let line: Int
+    var fields: EncodedFields
     var key: [UInt8]?
-    var values: [(FieldID, Value)] = []
     var rejects: [Reject] = []
 
     mutating func reject(_ column: String?, _ rule: Reject.Rule, _ message: String) {
@@ -22,7 +22,13 @@ final class ColumnMapping: Sendable {
 
     private final class Field: Sendable {
         let definition: FieldDefinition
-        init(_ definition: FieldDefinition) { self.definition = definition }
+        /// The most bytes of a text that is taken as it stands; nil for a field of another kind.
+        let textBytes: Int?
+
+        init(_ definition: FieldDefinition) {
+            self.definition = definition
+            textBytes = definition.kind == .string ? definition.contentBytesMax : nil
+        }
     }
 
     private let role: Role
@@ -75,17 +81,20 @@ final class ColumnMapping: Sendable {
     private func takeValue(
         _ kind: FileCell.Kind, _ text: UnsafeRawBufferPointer, for field: Field, into draft: inout RecordDraft
     ) {
+        if let most = field.textBytes, text.count <= most, cells.isLiteral(kind, text, in: column) {
+            return draft.fields.add(field.definition.id, text: text)
+        }
         do throws(CellReader.Failure) {
             let value = try cells.value(kind, text, for: field.definition, in: column)
             if let rule = field.definition.broken(by: value, at: .first) {
                 throw CellReader.Failure(.schema(rule), rule.text)
             }
-            draft.values.append((field.definition.id, value))
+            draft.fields.add(field.definition.id, value)
         } catch {
             guard error.rule == .withheld, cells.reading.keepsWithheld else {
                 return draft.reject(field.definition.name, error.rule, error.message)
             }
-            draft.values.append((field.definition.id, .withheld))
+            draft.fields.add(field.definition.id, .withheld)
         }
     }
 }

@@ -3,31 +3,6 @@ import Core
 import Records
 import Tabular
 
-/// A record made from a row of a file.
-package struct MappedRecord: Sendable, Equatable {
-    package var line: Int
-    package var key: [UInt8]
-    /// The values, in the order of the file's columns; a field that the file does not name is not among them.
-    package var values: [(FieldID, Value)]
-    /// Its cell of the `VersionColumn`.
-    package var version: RowVersion?
-    /// Nil unless a comparison with the stored record has decided how it is written.
-    package var planned: Planned?
-
-    /// What a `WriteOperation` has beyond the key and the values.
-    package typealias Planned = (kind: WriteOperation.Kind, condition: WriteCondition, shownDigest: UInt64?)
-
-    package init(line: Int, key: [UInt8], values: [(FieldID, Value)]) {
-        self.line = line
-        self.key = key
-        self.values = values
-    }
-
-    package static func == (a: MappedRecord, b: MappedRecord) -> Bool {
-        a.line == b.line && a.key == b.key && a.values.elementsEqual(b.values) { $0.0 == $1.0 && $0.1 == $1.1 }
-    }
-}
-
 /// Makes records of a dataset from the rows of a file. Remembers keys to find one that comes twice: all of them, some
 /// 50 bytes each, or those that a first pass has found more than once.
 package struct RecordMapping: Sendable {
@@ -86,7 +61,7 @@ package struct RecordMapping: Sendable {
     }
 
     package mutating func map(_ row: FileRow) -> Outcome {
-        var draft = RecordDraft(line: row.line)
+        var draft = RecordDraft(line: row.line, fields: EncodedFields(capacity: row.bytes.count + 16 * columns.count))
         if let reject = wrongWidth(row) { return .rejected([reject]) }
         if reading.totalLine > 0, row.line == reading.totalLine {
             draft.reject(names.keyName, .missingKey, "the row looks like the total of the others")
@@ -95,7 +70,6 @@ package struct RecordMapping: Sendable {
         do throws(KeyText.Failure) { draft.key = try joinedKey?.key(of: row) } catch {
             draft.reject(names.keyName, error.rule, error.message)
         }
-        draft.values.reserveCapacity(columns.count)
         let absent = FileCell(kind: reading.isJSON ? .missing : .null, start: 0, end: 0)
         row.bytes.withUnsafeBytes { [columns] bytes in
             for (index, column) in columns.enumerated() {
@@ -125,7 +99,7 @@ package struct RecordMapping: Sendable {
 
     /// Checks what concerns the record as a whole.
     private mutating func finish(_ draft: consuming RecordDraft) -> Outcome {
-        for field in required where !draft.values.contains(where: { $0.0 == field.id }) {
+        for field in required where !draft.fields.mask.contains(field.id) {
             guard !draft.rejects.contains(where: { $0.column == field.name }) else { continue }
             draft.reject(field.name, .schema(.required), SchemaRule.required.text)
         }
@@ -141,11 +115,9 @@ package struct RecordMapping: Sendable {
             rejectedKey = draft.key
             return .rejected(draft.rejects)
         }
-        for field in filled where !draft.values.contains(where: { $0.0 == field }) {
-            draft.values.append((field, .null))
-        }
+        for field in filled where !draft.fields.mask.contains(field) { draft.fields.add(field, .null) }
         if isWatched(key) { lines[KeyDigest(key)] = UInt32(clamping: draft.line) }
-        return .record(MappedRecord(line: draft.line, key: key, values: draft.values))
+        return .record(MappedRecord(line: draft.line, key: key, draft.fields))
     }
 
     /// Whether the key may come another time.

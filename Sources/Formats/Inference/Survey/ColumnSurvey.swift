@@ -4,6 +4,8 @@ import Tabular
 /// The evidence from all cells of a column.
 struct ColumnSurvey {
     let column: Reading.Column
+    /// Whether it is the key or a text field. Asking `column` would copy the field's definition for each cell.
+    private let takesText: Bool
     /// The length of the codes in the column's code list; 0 if it is unknown.
     let codeDigits: Int
     private(set) var numbers = NumberEvidence()
@@ -57,6 +59,7 @@ struct ColumnSurvey {
 
     init(_ column: Reading.Column, codeDigits: Int, isInKey: Bool = false) {
         self.column = column
+        takesText = column.target == .key || column.target.field?.kind == .string
         self.isInKey = isInKey
         self.codeDigits = codeDigits
     }
@@ -75,6 +78,7 @@ struct ColumnSurvey {
         if isInKey, wrappedKeyLine == 0, KeyText.hasBreak(text) { wrappedKeyLine = line }
         // Rejected, and no evidence of how values are written.
         if Words.isWithheld(text) { return }
+        if takesText, kind == .text { return add(text: text, kind, line) }
         switch column.target {
         case .none: return
         case .unknown: return count(kind == .formattedNumber ? FormattedNumber(text).number : text)
@@ -171,8 +175,7 @@ struct ColumnSurvey {
 
     /// Whether an export could have written the cell: in CSV it quotes a text that an import would shorten.
     private func isExportedText(_ kind: FileCell.Kind, _ cell: UnsafeRawBufferPointer) -> Bool {
-        guard column.target == .key || column.target.field?.kind == .string else { return false }
-        return kind != .text || cell.contains { "\n\r\",;".utf8.contains($0) }
+        takesText && (kind != .text || cell.contains { "\n\r\",;".utf8.contains($0) })
     }
 
     /// A line with a date that an American spreadsheet seems to have left as a text, having swapped others; nil for

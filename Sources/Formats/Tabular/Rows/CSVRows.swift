@@ -116,6 +116,7 @@ extension CSVRows {
         /// Takes the bytes up to a separator, a line's end or the end.
         private func plainCell(_ text: UnsafeRawBufferPointer, _ offset: inout Int, _ row: inout FileRow) -> String? {
             let start = offset
+            offset = Self.skip(text, from: start, before: (separator, isStrict ? 0x22 : separator))
             while offset < text.count {
                 let byte = text[offset]
                 if byte == separator || byte == 0x0A || byte == 0x0D { break }
@@ -125,8 +126,25 @@ extension CSVRows {
                 }
                 offset += 1
             }
-            row.append(.text, text[start..<offset])
+            row.append(.text, UnsafeRawBufferPointer(rebasing: text[start..<offset]))
             return nil
+        }
+
+        /// Passes bytes, eight at a time, up to one of these two or a byte that may end a line.
+        private static func skip(_ text: UnsafeRawBufferPointer, from start: Int, before ends: (UInt8, UInt8)) -> Int {
+            let ones: UInt64 = 0x0101_0101_0101_0101
+            /// Marks the first byte that is below the limit, and perhaps later ones.
+            func below(_ limit: UInt64, in word: UInt64) -> UInt64 { (word &- ones &* limit) & ~word & ones << 7 }
+            var offset = start
+            while offset &+ 8 <= text.count {
+                let word = UInt64(littleEndian: text.loadUnaligned(fromByteOffset: offset, as: UInt64.self))
+                let found =
+                    below(0x0E, in: word) | below(1, in: word ^ ones &* UInt64(ends.0))
+                    | below(1, in: word ^ ones &* UInt64(ends.1))
+                if found != 0 { return offset &+ found.trailingZeroBitCount >> 3 }
+                offset &+= 8
+            }
+            return offset
         }
 
         /// Takes a cell in quotation marks, and checks that it ends after them. Nil if it does.

@@ -93,7 +93,7 @@ struct RecordForm {
         for input in inputs where key.isEmpty || data[input.name] != data[TypedRecord.original(of: input.name)] {
             let field = input.field
             let typed = input.value(of: data[input.name])
-            let value = codes.withCodes([(field.id, typed ?? .null)])[0].1
+            let value = codes.withCodes([(field.id, typed ?? .null)], inOwnList: true)[0].1
             var cause = field.broken(by: value, at: .newest)?.text ?? codes.fault(of: value, in: field.id)
             if value == .null, input.isRequired { cause = SchemaRule.required.text }
             let text = typed == nil ? words.say("This value cannot be read") : cause.map(words.relayed)
