@@ -1,5 +1,6 @@
 import Catalogue
 import Core
+import Glibc
 import Records
 import Testing
 
@@ -31,8 +32,42 @@ import Testing
         #expect(try !world.stores("canary"))
         #expect(try refusal(in: world, readmitting: ["other"]) == .erased)
         #expect(try refusal(in: world, readmitting: ["canary"]) == nil)
-        try delete(in: world)
         #expect(try refusal(in: world) == nil)
+        // As an undo of that load does.
+        try delete(in: world)
+        #expect(try refusal(in: world) == .erased)
+    }
+
+    @Test(arguments: [false, true]) func anErasureLeavesNothingInASortFile(isSeries: Bool) throws {
+        let world = try Fixture.forLoads()
+        func sortFiles() throws -> [[UInt8]] {
+            try (0..<1_024).map { "/proc/self/fd/\($0)" }.filter { link in
+                var path = [UInt8](repeating: 0, count: 256)
+                return readlink(link, &path, path.count) > 0 && path.starts(with: world.folder.utf8)
+                    && path.firstRange(of: "/sort".utf8) != nil
+            }
+            .map { try FileAccess.bytes($0) }
+        }
+        func isInFile() throws -> Bool { try sortFiles().contains { $0.firstRange(of: "canary".utf8) != nil } }
+        let load = try TestLoad(world)
+        try load.stage([("canary", "An")] + Fixture.rows(0..<Fixture.manyRows, "m"))
+        try load.tryCommit()
+        while let step = try world.store.withReadView({ view throws(StoreError) in try view.nextLoadStep() }) {
+            try world.apply(.load(step))
+        }
+        while try !isInFile(), world.store.hasIndexWork { try world.store.workOnIndexes(mayGrow: true) }
+        try #require(try isInFile())
+        // Erasures after each portion delay the build, and do not keep it from its end.
+        for portion in 0..<(isSeries ? 30 : 0) where world.store.preparedIndex == nil {
+            try world.erase("absent\(portion)")
+            try world.store.workOnIndexes(mayGrow: true)
+        }
+        #expect((world.store.preparedIndex != nil) == isSeries)
+        try world.erase("canary")
+        #expect(try !isInFile())
+        try world.finishLoads()
+        #expect(try !world.stores("canary"))
+        try world.expectSoundAndRepeatable()
     }
 
     @Test func aReadmissionThatIsNotCommittedLiftsNothing() throws {

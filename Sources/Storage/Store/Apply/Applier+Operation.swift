@@ -85,10 +85,11 @@ extension Applier {
 
         // How large a record is follows from the schema: a rule on the whole would tell how long hidden values are.
         let start = records.count
+        let onlyChecks = target.purpose == .stage && !isBounded && target.keyRule.fields.isEmpty
         do throws(SchemaViolation) {
             try target.schema.append(
                 recordOf: operation, in: bytes, over: operation.kind == .update ? old : nil, modifiedAt: entry.index,
-                time: entry.time, level: target.level, to: &records)
+                time: entry.time, level: target.level, to: &records, onlyChecks: onlyChecks)
         } catch { return .violates(error) }
         guard isShown || operation.kind == .put else { return .refused(.notFound) }
         if let field = try codeNotListed(operation, in: bytes, target, at: entry.time, transaction) {
@@ -136,7 +137,7 @@ extension Applier {
         if target.keepsChanges {
             noteChange(of: bytes.extracting(operation.key), from: old, to: new, target, at: index)
         }
-        guard !target.indexes.isEmpty else { return }
+        guard !target.indexes.isEmpty, !target.skipsEntries else { return }
         if new.isEmpty { return entries.add(key: operation.key, in: bytes, from: old, to: nil, target) }
         let record = try Self.view(new, target.dataset)
         entries.add(key: operation.key, in: bytes, from: old, to: record, target)

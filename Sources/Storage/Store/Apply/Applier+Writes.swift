@@ -28,6 +28,8 @@ extension Applier {
         /// Whether the dataset has `erasedKeys`; nil until that is needed.
         @exclusivity(unchecked) var hasErasedKeys: Bool?
         var erasedKeys: ErasedKeys?
+        /// Whether all indexes are declared and this node has begun none, so that a write changes no entry.
+        @exclusivity(unchecked) var skipsEntries: Bool = false
 
         enum Purpose { case write, stage, step }
 

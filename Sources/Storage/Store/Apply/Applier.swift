@@ -52,6 +52,8 @@ final class Applier {
     var oldestChange: LogTime?
     /// This node's work on a declared index, and whether `StateStore.workOnIndexes` may have something to do.
     var localBuild: LocalBuild?
+    /// See `discardBuild`.
+    var discardedBuilds: Int = 0
     var hasLocalWork: Bool
     /// Whether entries that apply rows of a load have the outcome `loaded`.
     var reportsLoadedRows: Bool = false

@@ -15,6 +15,8 @@ import Synchronization
 package final class TouchedRecords: @unchecked Sendable {
     private static let keySlots = 1 << 18
     private static let datasetSlots = 1 << 8
+    /// A write with so many operations may well be a load's.
+    private static let probedOperations: Int = 128
     private static let allSlots = keySlots + 2 * datasetSlots
     /// Those of keys, then those of datasets, then those of datasets whose every record may be touched.
     private let slots: UnsafeMutablePointer<Atomic<UInt64>>
@@ -67,6 +69,7 @@ package final class TouchedRecords: @unchecked Sendable {
     private func noteWrite(_ reader: inout ByteReader, at index: LogIndex) throws(DecodingError) {
         _ = try WriteHeader(from: &reader)
         let count = try reader.readCount16(minimumSize: 10)
+        if count >= Self.probedOperations, try Self.passesStaged(count, &reader) { return }
         for _ in 0..<count {
             _ = try reader.readUInt8()
             let dataset = DatasetID(try reader.readUInt32())
@@ -79,6 +82,19 @@ package final class TouchedRecords: @unchecked Sendable {
             try reader.skipConditionAndFields()
         }
         _ = try reader.readWriteTrailer(operations: count)
+    }
+
+    /// Reads a write to its end if its rows are only staged, and so touch no record. Otherwise the reader stays.
+    private static func passesStaged(_ count: Int, _ reader: inout ByteReader) throws(DecodingError) -> Bool {
+        var ahead = reader
+        for _ in 0..<count {
+            _ = try ahead.readSpan(5)
+            _ = try ahead.readSpan16(max: Limits.recordKeyBytes)
+            try ahead.skipConditionAndFields()
+        }
+        guard try ahead.readWriteTrailer(operations: count).mark?.isStaged == true else { return false }
+        _ = try reader.readSpan(ahead.position - reader.position)
+        return true
     }
 
     /// One thread writes.

@@ -51,13 +51,10 @@ extension Applier {
                     ? target : newTarget(change.dataset, of: principal, at: time, for: .write),
                 let erased = try erasedKeys(on: target, transaction), target.plan.isOwner
             else { continue }
-            try readmit(erased.row(of: keys.extracting(change.key)), &transaction)
+            let row = erased.row(of: keys.extracting(change.key))
+            guard let time = try databases.loads.value(of: row, transaction), ErasedKeys.bars(time) else { continue }
+            try set(row, to: time + [1], in: .loads, &transaction)
         }
-    }
-
-    func readmit(_ row: [UInt8], _ transaction: inout WriteTransaction) throws(StoreError) {
-        guard let time = try databases.loads.value(of: row, transaction), ErasedKeys.bars(time) else { return }
-        try set(row, to: time + [1], in: .loads, &transaction)
     }
 
     private func forgetErasedKey(_ row: [UInt8], _ transaction: inout WriteTransaction) throws(StoreError) {
@@ -79,6 +76,7 @@ extension Applier {
             try set(LoadKey.expiries + stamp + row, to: [], in: .loads, &transaction)
         }
         target = nil
+        discardBuild(withAnyOf: keys, in: id)
         for var load in try Load.active(transaction, databases) where load.dataset == id {
             load.readmitted.removeAll(where: rows.contains)
             try remove(Set(keys.map { $0[...] }), from: &load, &transaction)

@@ -27,6 +27,9 @@ extension Applier {
         else { throw Load.damage }
         let deciding = dataset.keepsChanges ? decidingFields(of: dataset) : FieldMask()
         let target = WriteTarget(plan, dataset, catalogue.level, deciding: deciding, for: .step)
+        if localBuild?.dataset != dataset.id {
+            target.skipsEntries = try statuses(on: target, transaction).allSatisfy(\.isDeclared)
+        }
         switch load.phase {
         case .applying: try applyPieces(of: &load, on: target, rowsMax: rowsMax, at: entry, &transaction)
         case .indexing: if try statuses(on: target, transaction).allSatisfy(\.isBuilt) { load.phase = .weeding }

@@ -189,7 +189,6 @@ extension Applier {
             other.isOvertaken = true
             try store(other, &transaction)
         }
-        for row in load.readmitted { try readmit(row, &transaction) }
         load.phase = .committed
         load.committedAt = entry.index
         try change(ownersLoadOf: load, &transaction) {

@@ -45,7 +45,7 @@ package struct Load: Equatable, Sendable {
     var touchedAt: LogTime
     /// `AccessPlan.encodedGrants` and `Dataset.shape` at its beginning. The commit needs the same.
     let grants: [UInt8], shape: [UInt8]
-    /// `ErasedKeys.row` of the keys that it may bring back.
+    /// `ErasedKeys.row` of the keys that it may bring back. They stay barred, so that an undo restores the bar.
     var readmitted: [[UInt8]] = []
     /// The rows and bytes that were staged, and the rows that steps have passed.
     package internal(set) var rows: UInt64 = 0, bytes: UInt64 = 0, appliedRows: UInt64 = 0

@@ -7,7 +7,8 @@ import Store
 /// Loads of the dataset `stock` in a world that has reached the newest level, and their oracle.
 ///
 /// Each load gives its rows its own number as their value. Single writes have other keys, and erasures have any. Once
-/// no load is being applied, the dataset must be as if each had taken effect at its commit.
+/// no load is being applied, the dataset must be as if each had taken effect at its commit. Their writer loses its rights
+/// now and then, and can neither stage nor commit without them.
 struct SimulatedLoads {
     private static let batchRows: Int = 700
 
@@ -24,6 +25,8 @@ struct SimulatedLoads {
     private var records: [[UInt8]: Int64] = [:]
     private var erased: Set<[UInt8]> = []
     private var hasChanged: Bool = false
+    private var isWriterActive: Bool = false
+    private var fault: String?
     /// A sum over `records` after each entry; nil while a load is applied.
     private var sums: [Int?] = [nil]
     private var sum: Int = 0
@@ -34,23 +37,31 @@ struct SimulatedLoads {
         guard let dataset = view.catalogue.dataset(code: "stock")?.id, dice.permille(970) else {
             return Self.file(&dice)
         }
+        guard let found = view.catalogue.principal(path: "a/stock"), dice.permille(found.active ? 980 : 700) else {
+            let writer: Document = ["code": "stock", "agency": "a", "active": .bool(!isWriterActive)]
+            return StewardsWorkload.command(.init(kind: .principal, document: writer))
+        }
+        func verb(_ verb: LoadVerb, _ load: LogIndex) -> Command {
+            .load(LoadCommand(.verb(verb), of: load, in: dataset, by: found.id))
+        }
         switch dice.below(12) {
         case 0: return .write(Self.write([.erasure(of: Self.key(dice.below(8)), in: dataset)]))
         case 1: return .write(Self.write([Self.put(in: dataset, -1 - dice.below(4), value: Int64(dice.below(100)))]))
-        case 2 where staging.count < 2: return Self.verb(in: dataset, .begin(readmitting: []), LogIndex(0))
+        case 2 where staging.count < 2: return verb(.begin(readmitting: []), LogIndex(0))
         default: break
         }
         if let step = try view.nextEntry(toFinishLoadsOf: dataset) { return try? Command(decoding: step.payload) }
         if let step = try view.nextLoadStep() { return .load(step) }
         guard let load = dice.permille(800) ? staging.first : staging.last else {
-            return Self.verb(in: dataset, .begin(readmitting: []), LogIndex(0))
+            return verb(.begin(readmitting: []), LogIndex(0))
         }
-        if dice.permille(load.isRefused ? 400 : 30) { return Self.verb(in: dataset, .abort, load.number) }
+        if dice.permille(load.isRefused ? 400 : 30) { return verb(.abort, load.number) }
         if load.keys.count > Limits.smallLoadRows || dice.permille(80) {
-            return Self.verb(in: dataset, .commit(.init(sum: load.sum)), load.number)
+            return verb(.commit(.init(sum: load.sum)), load.number)
         }
         let numbers: Range<Int> = load.keys.count..<load.keys.count + Self.batchRows
         var write = Self.write(numbers.map { Self.put(in: dataset, $0, value: Int64(load.number.rawValue)) })
+        write.principal = found.id
         write.mark = ImportMark(
             load: load.number, order: UInt32(numbers.lowerBound), lines: numbers.map { UInt32($0 + 1) })
         return .write(write)
@@ -67,6 +78,7 @@ struct SimulatedLoads {
             if case .begin = verb, isTaken { staging.append(Staged(number: index)) }
             guard let place = staging.firstIndex(where: { $0.number == load.load }) else { break }
             if case .commit = verb, isTaken {
+                if !isWriterActive { fault = "a load is committed without rights at \(index)" }
                 for key in staging[place].keys where !erased.contains(key) { records[key] = Int64(load.load.rawValue) }
                 hasChanged = true
             }
@@ -80,6 +92,7 @@ struct SimulatedLoads {
     private mutating func note(_ write: WriteCommand, at index: LogIndex) {
         if let mark = write.mark {
             guard let place = staging.firstIndex(where: { $0.number == mark.load }) else { return }
+            if !isWriterActive { fault = "rows are staged without rights at \(index)" }
             staging[place].keys += write.operations.map(\.key)
             staging[place].sum &+= index.rawValue
             return
@@ -92,6 +105,8 @@ struct SimulatedLoads {
 
     /// Compares the state after each entry with the oracle.
     mutating func check(_ view: borrowing ReadView, _ world: World) throws(StoreError) {
+        if let fault = fault.take() { world.fail(fault) }
+        isWriterActive = view.catalogue.principal(path: "a/stock")?.active == true
         guard try view.runningLoads().isEmpty else {
             world.counts.entriesDuringLoads += 1
             return sums.append(nil)
@@ -160,9 +175,5 @@ struct SimulatedLoads {
     private static func write(_ operations: [WriteOperation]) -> WriteCommand {
         WriteCommand(
             principal: ModelState.owner, session: .none, sequence: 0, policyIndex: LogIndex(0), operations: operations)
-    }
-
-    private static func verb(in dataset: DatasetID, _ verb: LoadVerb, _ load: LogIndex) -> Command {
-        .load(LoadCommand(.verb(verb), of: load, in: dataset, by: ModelState.owner))
     }
 }

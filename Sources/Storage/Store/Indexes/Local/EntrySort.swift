@@ -82,9 +82,9 @@ struct EntrySort {
             rows.append(bytes.span.bytes.extracting(heads[run].entry))
             if let head = try advance(run, in: file) {
                 heads[run] = head
-                heap.firstChanged(by: { precedes($0, $1) })
+                heap.firstChanged(by: { Self.precedes($0, $1, heads, runs) })
             } else {
-                heap.removeFirst(by: { precedes($0, $1) })
+                heap.removeFirst(by: { Self.precedes($0, $1, heads, runs) })
             }
         }
         self.heap = heap
@@ -98,7 +98,7 @@ struct EntrySort {
             guard let head = try advance(run, in: file) else { unreachable("a run without entries") }
             heads.append(head)
         }
-        return RangeHeap(Array(runs.indices), by: { precedes($0, $1) })
+        return RangeHeap(Array(runs.indices), by: { Self.precedes($0, $1, heads, runs) })
     }
 
     /// The run's next entry; nil after its last.
@@ -113,7 +113,9 @@ struct EntrySort {
         }
     }
 
-    private func precedes(_ a: Int, _ b: Int) -> Bool {
+    /// It is static, since a method would copy the whole sort for each comparison.
+    @inline(__always)
+    private static func precedes(_ a: Int, _ b: Int, _ heads: borrowing [Item], _ runs: borrowing [Run]) -> Bool {
         guard heads[a].prefix == heads[b].prefix else { return heads[a].prefix < heads[b].prefix }
         let (one, other) = (runs[a].rows.bytes, runs[b].rows.bytes)
         return one.span.bytes.extracting(heads[a].entry).order(other.span.bytes.extracting(heads[b].entry)) < 0

@@ -49,6 +49,8 @@ struct LocalBuild {
         self.file = file
     }
 
+    var isSorting: Bool { phase == .scanning || phase == .appending }
+
     /// How far it is, in records: the scan counts for one half of each, and the append for the other.
     var progress: UInt64 { (scanned + status.entries) / 2 }
 
@@ -151,6 +153,7 @@ struct LocalBuild {
         if let block = noted.popFirst() {
             repeating = try file.read(block)
         } else {
+            try file.clear()
             repeating = exchange(&noting, with: SortFile.Rows())
         }
         return repeating.next()

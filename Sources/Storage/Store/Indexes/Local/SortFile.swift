@@ -41,14 +41,26 @@ final class SortFile {
     }
 
     private let files: DurableFiles
-    private let file: any OpenFile
+    private var file: any OpenFile
     private var end: Int = 0
 
     /// - Parameter folder: a generation's, so that a name which a crash has left is removed with it.
     init(in folder: String, _ files: DurableFiles) throws(StoreError) {
         self.files = files
-        file = try files.calling { () throws(DiskError) in try files.disk.open(folder + "/sort", .replace) }
-        try files.remove(file.path)
+        file = try Self.open(folder + "/sort", files)
+    }
+
+    private static func open(_ path: String, _ files: DurableFiles) throws(StoreError) -> any OpenFile {
+        let file = try files.calling { () throws(DiskError) in try files.disk.open(path, .replace) }
+        try files.remove(path)
+        return file
+    }
+
+    /// Discards all blocks, which may have keys that were erased since.
+    func clear() throws(StoreError) {
+        guard end > 0 else { return }
+        file = try Self.open(file.path, files)
+        end = 0
     }
 
     /// Writes the rows, and empties them.
