@@ -43,6 +43,8 @@ package final class DisclosureGate: @unchecked Sendable {
     @exclusivity(unchecked) private var openTicket: UInt64 = 1
     /// The lines of this ticket and all earlier ones are durable.
     @exclusivity(unchecked) package private(set) var durableTicket: UInt64 = 0
+    /// The newest ticket that was open when the log failed.
+    private var failedTicket: UInt64 = 0
     /// Bytes of lines that the log has and that are not durable.
     @exclusivity(unchecked) private var unsyncedBytes: Int = 0
     /// The outboxes with held answers.
@@ -228,8 +230,12 @@ package final class DisclosureGate: @unchecked Sendable {
 
     private func retryWaiting() { for retry in exchange(&retries, with: []) { retry() } }
 
+    /// Whether the ticket's lines are durable, or can become so without a further line.
+    func isOnItsWay(_ ticket: UInt64) -> Bool { ticket <= durableTicket || ticket > failedTicket }
+
     /// Held answers never leave. Their connections end, so that clients ask another node.
     private func logFailed() {
+        failedTicket = openTicket
         for outbox in exchange(&holding, with: []) { outbox.delegate?.heldFramesLost() }
         retryWaiting()
     }

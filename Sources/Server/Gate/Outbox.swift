@@ -25,6 +25,7 @@ package protocol OutboxDelegate: AnyObject {
     var errorTickets: [UInt32: UInt64] = [:]
     /// The stream whose `DUPLICATE` has just got its line, or needs none.
     var loggedDuplicate: UInt32?
+    var loadLine: LoadLine?
     /// The ticket of the frames that were held last. The owner resets it to 0, to see whether its next answer waits.
     @exclusivity(unchecked) @usableFromInline package var newTicket: UInt64 = 0
     /// Bytes of the largest frame that the client accepts.

@@ -12,11 +12,22 @@ package struct UnchangedCount {
     let receipt: Receipt
 }
 
+/// The `asked` line of a load. It stands for its later batches too, unless they compare further fields. It has no count,
+/// since it must precede the first answer.
+struct LoadLine {
+    let load: LogIndex
+    let fields: FieldMask
+    let attribution: Attribution
+    let receipt: Receipt
+}
+
 extension GatedRead {
     /// Logs the outcome if it tells of personal data. Returns nil if the log takes no line now: the batch must then be
     /// written whole.
+    ///
+    /// - Parameter load: the writer's load in which the batch is staged.
     package func admit(
-        _ outcome: BatchFilter.Outcome, through plan: AccessPlan, _ view: borrowing ReadView
+        _ outcome: BatchFilter.Outcome, in load: LogIndex?, through plan: AccessPlan, _ view: borrowing ReadView
     ) -> UnchangedCount? {
         let count = UInt16(outcome.unchanged)
         guard let personal = plan.personal else { return UnchangedCount(count: count, receipt: Receipt()) }
@@ -24,11 +35,23 @@ extension GatedRead {
             let attribution = outbox.delegate?.attribution(of: stream, handle: handle)
         else { return nil }
         let compared = outcome.fields.intersection(personal.fields)
+        if let last = outbox.loadLine, last.load == load, last.attribution == attribution,
+            compared.subtracting(last.fields).isEmpty, gate.isOnItsWay(last.receipt.ticket)
+        {
+            return UnchangedCount(count: count, receipt: last.receipt)
+        }
         var line = DisclosureLine(askedBy: plan, attribution, in: dataset.code, .batch, view)
         line.right = [DisclosureLine.ownerRight]
         line.fields = dataset.schema.fields.filter { compared.contains($0.id) }.map(\.name)
-        line.selection = [.init(DisclosureLine.unchangedCriterion, "\(count)")]
-        return UnchangedCount(count: count, receipt: gate.logProbe(line))
+        line.selection = [
+            load.map { .init(DisclosureLine.loadCriterion, "\($0.rawValue)") }
+                ?? .init(DisclosureLine.unchangedCriterion, "\(count)")
+        ]
+        let receipt = gate.logProbe(line)
+        if let load {
+            outbox.loadLine = LoadLine(load: load, fields: compared, attribution: attribution, receipt: receipt)
+        }
+        return UnchangedCount(count: count, receipt: receipt)
     }
 
     /// Answers the batch. The frame is held until its line is durable.

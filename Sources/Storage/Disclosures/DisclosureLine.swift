@@ -76,8 +76,8 @@ package struct DisclosureLine: Equatable, Sendable {
 
     /// What `right` says of the dataset's owner.
     package static let ownerRight = "owner"
-    /// The part of a selection that has the number of a batch's unchanged operations. It names nobody.
-    package static let unchangedCriterion: String = "unchanged"
+    /// The parts of a selection that have the count of a batch's unchanged operations, and the number of a load.
+    package static let unchangedCriterion: String = "unchanged", loadCriterion: String = "load"
     private static let agreementNamedOwner = "agreement/owner"
 
     /// What `right` says of an agreement.

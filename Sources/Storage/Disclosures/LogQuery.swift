@@ -160,7 +160,7 @@ struct LineMatcher {
             byte >= 0x80 || (0x30...0x39).contains(byte) || (0x61...0x7A).contains(byte | 0x20)
         }
         return selection.contains { part in
-            guard part.name != DisclosureLine.unchangedCriterion else { return false }
+            guard !part.namesNobody else { return false }
             let value = Array(part.value.utf8)
             return spellings.contains { text in
                 value.indices.contains { start in
@@ -186,7 +186,7 @@ struct LineMatcher {
         return .object(
             line.selection.map { part in
                 let isShown =
-                    showsAll || line.event != .asked || part.name == DisclosureLine.unchangedCriterion
+                    showsAll || line.event != .asked || part.namesNobody
                     || (persons + keys).contains(Array(part.value.utf8))
                 return .init(part.name, isShown ? .string(part.value) : .null)
             })
@@ -240,5 +240,11 @@ struct BytePattern {
             end += shifts[Int(byte)]
         }
         return false
+    }
+}
+
+extension DisclosureLine.Criterion {
+    fileprivate var namesNobody: Bool {
+        name == DisclosureLine.unchangedCriterion || name == DisclosureLine.loadCriterion
     }
 }

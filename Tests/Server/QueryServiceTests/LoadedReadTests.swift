@@ -5,6 +5,8 @@ import Store
 import Testing
 import Wire
 
+@testable import Replica
+
 /// What readers get beside loads and other writes. No leader's thread takes the steps here.
 @Suite struct LoadedReadTests {
     private static let rows: Int = Int(Limits.smallLoadRows) + 452
@@ -66,6 +68,22 @@ import Wire
         await world.stop()
     }
 
+    @Test(arguments: [true, false]) func aFeedsWholeCopyHasNoneOrAllOfALoad(beginsBefore: Bool) async throws {
+        let world = try await World.watched(houses: 10)
+        let (owner, houses) = (try await world.client("own"), try world.dataset("houses"))
+        let follower = try await Follower(world, as: "own")
+        if beginsBefore { try await follower.catchUp() }
+        try await commit(houses, by: owner)
+        repeat {
+            guard (try? await follower.ask())?.isWhole == true else { continue }
+            #expect([0, Self.rows].contains(follower.copy.values.count { $0.contains(.string("loaded")) }))
+        } while try await step(world)
+        try await follower.catchUp()
+        #expect(follower.copy.count == Self.rows && follower.copy.values.allSatisfy { $0.contains(.string("loaded")) })
+        owner.close()
+        await world.stop()
+    }
+
     @Test func anExportHasOneMomentButNoErasedRecordAndNoWithdrawnRight() async throws {
         let world = try await World()
         try await world.fill(200)
@@ -83,6 +101,19 @@ import Wire
         try await world.change(.agreement, ["code": "stat-all"], .revoke)
         await #expect(throws: KhoError.self) { try await names(reader.scan(houses, Selection(), brief).at(moment)) }
         for client in [owner, reader] { client.close() }
+        await world.stop()
+    }
+
+    @Test func aReaderSlowsBulkWorkAndAnImporterThatWaitsDoesNot() async throws {
+        let world = try await World()
+        let (owner, houses) = (try await world.client("own"), try world.dataset("houses"))
+        let load = try #require(try await owner.beginLoad(of: houses))
+        func hasReaders() -> Bool { world.replica.context.hasReaders.load(ordering: .relaxed) }
+        _ = try await owner.status(ofLoad: load, of: houses)
+        #expect(!hasReaders())
+        _ = try await owner.get(World.key(1), from: houses)
+        #expect(hasReaders())
+        owner.close()
         await world.stop()
     }
 

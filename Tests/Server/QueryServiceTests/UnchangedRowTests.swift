@@ -60,6 +60,35 @@ import Wire
         await world.stop()
     }
 
+    @Test func aLoadHasOneLineUnlessItComparesFurtherFields() async throws {
+        let world = try await World.logged()
+        let (owner, houses) = (try await world.client("own"), try world.dataset("houses"))
+        func stage(_ operation: WriteOperation, in load: LogIndex) async throws -> UInt64 {
+            var options = WriteOptions()
+            options.mark = ImportMark(load: load, lines: [1])
+            let written = try await owner.write(.batch, [operation], options, skipsUnchanged: true)
+            #expect(written.unchanged == 1)
+            return written.info.disclosure
+        }
+        var whole = try rename(4, in: world)
+        whole.kind = .put
+        try await owner.batch([whole])
+        var (ids, loads): ([UInt64], [String]) = ([], [])
+        for _ in 0..<2 {
+            let load = try #require(try await owner.beginLoad(of: houses))
+            for operation in [try rename(0, in: world), try rename(1, in: world), whole, try rename(2, in: world)] {
+                ids.append(try await stage(operation, in: load))
+            }
+            loads += ["\(load.rawValue)", "\(load.rawValue)"]
+        }
+        let lines = try world.lines().filter { $0.event == .asked }
+        #expect(lines.flatMap { [$0.id, $0.id] } == ids)
+        #expect(lines.flatMap(\.selection).map(\.value) == loads)
+        #expect(lines.map(\.fields) == [[], ["owner"], [], ["owner"]])
+        owner.close()
+        await world.stop()
+    }
+
     @Test func anotherAgencysWriterLearnsNothing() async throws {
         let world = try await World.logged()
         try await world.change(

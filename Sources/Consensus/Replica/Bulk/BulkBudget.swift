@@ -69,6 +69,11 @@ extension Replica {
         context.bulk.noteWait(microseconds: Int(nanoseconds / 1_000), isWrite: isWrite)
     }
 
+    /// Notes that a client reads records. An importer that asks how far its load is does not count.
+    package func noteReader() {
+        if !context.hasReaders.load(ordering: .relaxed) { context.hasReaders.store(true, ordering: .relaxed) }
+    }
+
     /// Notes reads that have waited for a processor.
     package func noteDelayed(reads: Int) { context.bulk.noteDelayed(reads: reads) }
 }

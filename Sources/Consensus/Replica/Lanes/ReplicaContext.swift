@@ -16,6 +16,8 @@ final class ReplicaContext: Sendable {
     /// Nil on a storage node.
     let clientService: Mutex<ClientService?> = Mutex(nil)
     /// Whether a read has looked for a lease since the last tick.
+    let wantsLease: Atomic<Bool> = Atomic(false)
+    /// Whether records were read since the last look. Bulk work then leaves room.
     let hasReaders: Atomic<Bool> = Atomic(false)
     /// When the checkpoint in progress last returned from the disk, by `nowMilliseconds`.
     let checkpointMovedAt: Mutex<Int64?> = Mutex(nil)

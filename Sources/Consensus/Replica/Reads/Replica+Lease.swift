@@ -19,7 +19,7 @@ extension Replica {
     /// nil if no lease is held at this moment. Costs a mutex and, with a lease, a look at the clock. A node asks for
     /// leases only while this is called.
     package func beginLeaseRead() -> LeaseRead? {
-        if !context.hasReaders.load(ordering: .relaxed) { context.hasReaders.store(true, ordering: .relaxed) }
+        if !context.wantsLease.load(ordering: .relaxed) { context.wantsLease.store(true, ordering: .relaxed) }
         let lease = readLease
         guard lease.validUntil > 0 else { return nil }
         let now = context.host.now()

@@ -31,8 +31,6 @@ struct VitalsMonitor {
     private var tickedAt: Int64?
     private var reportAt: Int64 = 0
     private var leaseWantedAt: Int64
-    /// Whether a read has come since the last report.
-    private var hasReaders: Bool = false
     private var ownWindowBytes: Int = BulkWindow.wideBytes
     /// As the core was last told.
     private var delayTicks: Int = 0
@@ -101,11 +99,10 @@ struct VitalsMonitor {
         judge.judge(own, in: membership, at: now)
         context.standing.impairment = impairment
         let delay = min(judge.quorumDelay(own, in: membership, at: now), Self.delayMillisecondsMax)
-        let wasRead = context.hasReaders.exchange(false, ordering: .relaxed)
-        hasReaders = hasReaders || wasRead
+        let wasRead = context.wantsLease.exchange(false, ordering: .relaxed)
         if now >= reportAt {
             if context.options.isWaitedFor {
-                let hadReaders = exchange(&hasReaders, with: false)
+                let hadReaders = context.hasReaders.exchange(false, ordering: .relaxed)
                 ownWindowBytes = context.bulk.adjust(hasReaders: hadReaders, quorumMilliseconds: delay)
             }
             let widest = isCheckpointBehind && context.options.isWaitedFor ? BulkWindow.stepBytes : .max

@@ -131,13 +131,13 @@ final class Request {
 extension Request.Body {
     fileprivate var isLong: Bool {
         switch self {
-        case .count, .countStep, .scan, .scanStep: true
+        case .count, .countStep, .scan, .scanStep, .load: true
         case let .describe(message, sample): sample != nil || message.preamble.dataset == DatasetID(0) && message.code.isEmpty
         case let .multiGet(message): message.count > 64
         case let .watch(_, isBrief): !isBrief
         case let .steward(call): !call.method.changes
         case let .write(write): write.body.count > Limits.lightRequestBytes
-        case .bind, .gets, .lookup, .load, .openSession: false
+        case .bind, .gets, .lookup, .openSession: false
         }
     }
 

@@ -43,6 +43,7 @@ final class TurnScheduler {
     var isEmpty: Bool { short.isEmpty && long.isEmpty }
 
     func add(_ item: WorkItem, on ground: Request.Ground) {
+        if item.request.readsRecords { loop.replica.noteReader() }
         item.request.ground = ground
         item.request.turn = loop.turnMetrics.turns
         if item.request.isLong { long.add(item) } else { short.add(item, to: item.connection.lanes.short) }

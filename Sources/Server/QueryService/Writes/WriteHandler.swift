@@ -163,9 +163,10 @@ final class WriteHandler {
                 }
                 if var filter = filter(message, by: writer, from: exchange.connection, view),
                     let outcome = try filter.filter(message.operations, in: message.bytes, view),
-                    let unchanged = exchange.gate.admit(outcome, through: filter.plan, view)
+                    case let load = message.mark?.isStaged == true ? message.mark?.load : nil,
+                    let unchanged = exchange.gate.admit(outcome, in: load, through: filter.plan, view)
                 {
-                    if outcome.changed.isEmpty, message.mark?.isStaged == true, !WriteCheck.isOutdated(message, view) {
+                    if outcome.changed.isEmpty, load != nil, !WriteCheck.isOutdated(message, view) {
                         exchange.gate.send(Written(info: exchange.info(view), index: LogIndex(0)), unchanged)
                         return exchange.finish()
                     }

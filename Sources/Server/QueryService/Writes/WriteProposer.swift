@@ -60,7 +60,10 @@ final class WriteProposer: @unchecked Sendable {
     }
 
     private func send(_ group: [ProposedWrite]) {
-        let isSmall = group.contains { $0.command.count <= Limits.lightRequestBytes && !$0.mayBeFiltered }
+        let isSmall = group.contains {
+            $0.command.count <= Limits.lightRequestBytes && !$0.mayBeFiltered && $0.opcode != .load
+                && $0.opcode != .openSession
+        }
         let began = MonotonicTime.now()
         for write in group {
             write.connection.tracer.update(write.stream) {
