@@ -153,7 +153,9 @@ import Testing
         let changed = try await stored().filter { before[$0.key] != $0.value }
         let values = try #require(changed["024000000001"])
         #expect(changed.count == 1 && values.dropLast() == ["Chủ hộ 1", "tan-yen", "2026-04-03", "5"])
-        #expect(result.text.contains("log indexes \(values[4]) to \(values[4])"))
+        // Its one batch, and perhaps a new session, lie between the load's beginning and its commit.
+        let commit = try #require(Int(values[4]))
+        #expect((2...3).contains { result.text.contains(", load \(commit - $0).") })
     }
 
     @Test func onlyTheDeletionsThatWereShownAndTypedAreMade() async throws {

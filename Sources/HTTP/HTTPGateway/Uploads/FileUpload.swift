@@ -225,7 +225,8 @@ extension Problem {
             case .batches where progress.written > 0: "at least \(progress.written) records are written"
             case .batches, .unknown: "some records may be written"
             }
-        return "\(cause); \(done); the same file may be sent again"
+        let load = progress.effect == .committed ? progress.load.map { ", as load \($0.rawValue)" } ?? "" : ""
+        return "\(cause); \(done)\(load); the same file may be sent again"
     }
 
     /// The problem where it is not known whether a batch was written. A 503 then has the code that says so.

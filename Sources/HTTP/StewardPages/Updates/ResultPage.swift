@@ -18,7 +18,10 @@ struct ResultPage {
 
     var response: WebResponse {
         let rejects = RejectList(pages, result.outcome)
-        var parts = result.isFile ? warnings.map(Markup.warning) + [facts, rejects.html] : rejects.sentences
+        // The counts of a load that goes on by itself are not known yet.
+        let isOpen = result.problem != nil && (progress.effect == .committed || progress.effect == .unknown)
+        var parts =
+            result.isFile ? warnings.map(Markup.warning) + (isOpen ? [] : [facts]) + [rejects.html] : rejects.sentences
         if let problem = result.problem {
             let look = words.say("Open the record again later, to see whether it has changed.")
             parts.insert(Markup.warning("\(words.cause(problem)) \(result.isFile ? advice : look)"), at: 0)
@@ -32,20 +35,30 @@ struct ResultPage {
             let download = Markup.button(words.say("Download for Excel"), link: pages.link("records.xlsx"))
             parts.append("<p>\(advice)</p>\n<p>\(download)</p>")
         }
-        if let first = progress.firstIndex {
-            let last = result.problem == nil ? String(progress.index) : "…"
-            let undo = words.say(
-                """
-                The data centre can undo this update. Note what it needs, since this page is kept for 30 minutes: \
-                dataset \(pages.dataset.code), log indexes \(first) to \(last).
-                """)
-            parts.append("<h2>\(words.say("If this was a mistake"))</h2>\n<p>\(undo)</p>")
-        }
+        if let undo { parts.append("<h2>\(words.say("If this was a mistake"))</h2>\n<p>\(undo)</p>") }
         let label = result.isFile ? words.say("Open the records") : words.say("Back to the records")
         let open = pages.way(to: "records", result.back, result.purpose, label)
         let other: HTML =
             result.isFile ? pages.anotherFile : result.unfinished?.typed(for: pages.dataset)?.wayBack(words) ?? ""
         return pages.page(title, isForm: true, "\(parts)<div class=\"buttons\">\(open)\(other)</div>")
+    }
+
+    /// Nil if nothing was written.
+    private var undo: String? {
+        if let load = progress.load, progress.effect != .none {
+            return words.say(
+                """
+                The data centre can undo this update. Note what it needs, since this page is kept for 30 minutes: \
+                dataset \(pages.dataset.code), load \(String(load.rawValue)).
+                """)
+        }
+        guard let first = progress.firstIndex else { return nil }
+        let last = result.problem == nil ? String(progress.index) : "…"
+        return words.say(
+            """
+            The data centre can undo this update. Note what it needs, since this page is kept for 30 minutes: \
+            dataset \(pages.dataset.code), log indexes \(first) to \(last).
+            """)
     }
 
     /// What a stopped update has done.

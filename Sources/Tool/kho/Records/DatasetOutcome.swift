@@ -43,7 +43,8 @@ struct DatasetOutcome: AsyncParsableCommand {
         var members: [Document.Member] = [
             .init("dataset", .string(dataset.code)), .init("load", .int(Int64(clamping: number))),
             .init("state", .string("\(status.phase)")), .init("staged", .int(Int64(status.rows))),
-            .init("applied", .int(Int64(status.applied))), .init("rejected", .int(Int64(status.rejected))),
+            .init("applied", .int(Int64(clamping: status.applied - min(status.applied, UInt64(status.rejected))))),
+            .init("rejected", .int(Int64(status.rejected))),
             .init("first_index", .int(Int64(status.firstIndex.rawValue))),
             .init("last_index", .int(Int64(status.lastIndex.rawValue))),
         ]
