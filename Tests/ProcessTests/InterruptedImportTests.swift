@@ -65,6 +65,16 @@ import Testing
 
 /// An import takes effect wholly or not at all.
 extension ProcessTests {
+    @Test func aLongFileWithScatteredKeysArrivesWhole() throws {
+        let register = try Register()
+        let (count, path): (Int, String) = (45_000, register.user.home.path + "/scattered.csv")
+        let rows: [String] = (1...count).map { "k\($0 * 7_919 % count),\($0 == 40_000 ? "An,more" : "n\($0 % 3)")\n" }
+        try Files.write("key,name\n" + rows.joined(), to: path)
+        let result: CommandResult = try register.run("import", "d", "-f", path)
+        #expect(result.status == 65 && result.errors.contains("scattered.csv:40001:"), "\(result.errors)")
+        #expect(try register.names() == ["n0": 15_000, "n1": 14_999, "n2": 15_000])
+    }
+
     @Test func anImportThatEndsBeforeItsCommitHasWrittenNothing() async throws {
         let register = try Register()
         try await register.stage("An").destroy()

@@ -17,6 +17,21 @@ struct ImportBatch: Sendable {
     var bytes = 0
     /// See `ImportMark.order`.
     var order: UInt32 = 0
+
+    /// The bytes with which a write is full.
+    static let writeBytes: Int = 1 << 20
+
+    /// Whether more than a few keys are less than the ones before them.
+    var isScattered: Bool {
+        zip(records, records.dropFirst()).count { $1.key.lexicographicallyPrecedes($0.key) } * 8 > records.count
+    }
+
+    /// Its records in the order in which they are sent.
+    var ordered: [MappedRecord] {
+        guard order == ImportMark.keyOrder else { return records }
+        let keys = records.map(\.key)
+        return keys.indices.sorted { keys[$0].lexicographicallyPrecedes(keys[$1]) }.map { records[$0] }
+    }
 }
 
 /// What became of a batch.
@@ -109,8 +124,8 @@ struct BatchSender: Sendable {
     func send(_ batch: ImportBatch) async -> BatchOutcome {
         var outcome = BatchOutcome(
             number: batch.number, lastLine: batch.lastLine, read: batch.read, rejects: batch.rejects)
-        var rest = batch.records[...]
-        var size = max(1, rest.count)
+        var rest = batch.ordered[...]
+        var size = max(1, min(rest.count, options.batchRecords))
         var refused = 0
         let isPlanned = comparison.rules.hasVersions && options.plannedWrite == nil || rest.first?.planned != nil
         var mustCompare =
@@ -132,7 +147,11 @@ struct BatchSender: Sendable {
                 }
                 continue
             }
-            let part = rest.prefix(size)
+            var bytes = 0
+            let part = rest.prefix(size).prefix { record in
+                defer { bytes += record.wireBytes }
+                return bytes < ImportBatch.writeBytes
+            }
             var additions: Set<[UInt8]> = []
             do throws(KhoError) {
                 let reply = try await acknowledged(part, order: batch.order, &additions)
@@ -143,7 +162,7 @@ struct BatchSender: Sendable {
                 outcome.unchanged += reply.unchanged
                 outcome.written += part.count
                 rest = rest.dropFirst(part.count)
-                size = min(batch.records.count, size * 2)
+                size = min(batch.records.count, options.batchRecords, size * 2)
             } catch {
                 let refusal: WireError? = if case .node(let refusal) = error { refusal } else { nil }
                 if refusal?.rule == .notInCodeList, mayHaveNames {

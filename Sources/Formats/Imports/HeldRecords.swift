@@ -19,9 +19,11 @@ struct HeldRecords {
         nameFields = dataset.nameFields
     }
 
+    var mayHold: Bool { !fields.isEmpty }
+
     /// Keeps the record if it names another one; false if it can be sent at once.
     mutating func hold(_ record: MappedRecord) -> Bool {
-        guard !fields.isEmpty else { return false }
+        guard mayHold else { return false }
         if rows.codes.count < CodeTable.codesMax {
             let values = record.values
             let names = nameFields.compactMap { field in values.first { $0.0 == field }?.1.text }

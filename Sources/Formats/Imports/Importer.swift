@@ -72,7 +72,8 @@ package final class Importer {
 
     /// Records that a dry run shows.
     private static let sampleRecords = 5
-    private static let batchBytes = 1 << 20
+    /// Lines that are always applied in the order of their lines, and the writes of scattered rows that are sorted together.
+    private static let orderedLines: Int = 32_768, sortedWrites: Int = 16
     /// Bytes of held records, and of rejects that wait for them, with which they are sent before the end of the file.
     private static let heldBytesMax = 32 << 20
     private static let rejectBytes = 256
@@ -228,7 +229,7 @@ package final class Importer {
         func next() -> ImportBatch? {
             guard !rest.isEmpty, all.failure == nil else { return nil }
             var batch = ImportBatch(number: 0, order: isRemoval ? 0 : takeOrder())
-            while batch.records.count < options.batchRecords, batch.bytes < Self.batchBytes,
+            while batch.records.count < options.batchRecords, batch.bytes < ImportBatch.writeBytes,
                 let record = rest.popFirst()
             {
                 batch.bytes += record.wireBytes
@@ -255,10 +256,27 @@ package final class Importer {
     private func nextBatch() -> ImportBatch {
         var batch = ImportBatch(number: nextNumber, lastLine: progress.line, order: takeOrder())
         nextNumber += 1
-        batch.records.reserveCapacity(options.batchRecords)
+        read(into: &batch, rows: options.batchRecords, bytes: ImportBatch.writeBytes)
+        // In the order of their lines, each of these rows would copy a page on every node.
+        if batch.lastLine > Self.orderedLines, maySort, batch.isScattered {
+            batch.order = ImportMark.keyOrder
+            read(into: &batch, rows: Self.sortedWrites * options.batchRecords, bytes: 4 * ImportBatch.writeBytes)
+        }
+        if !batch.rejects.isEmpty { hasRejectedRow = true }
+        return batch
+    }
+
+    /// Only an owner's load is applied by keys, and only rows that need no comparison and no other row may change places.
+    private var maySort: Bool {
+        load != nil && sender.skipsUnchanged && rows.versionColumn == nil && !sender.readsMoreThanItWrites
+            && !held.mayHold
+    }
+
+    private func read(into batch: inout ImportBatch, rows count: Int, bytes: Int) {
+        batch.records.reserveCapacity(count)
         let needsEveryField = dataset.needsEveryField(isWhole: options.isWhole)
         // Lines without a record count too, so that a file of rejects does not gather in memory.
-        while batch.read < options.batchRecords, batch.bytes < Self.batchBytes {
+        while batch.read < count, batch.bytes < bytes, !isAtEnd, failure == nil {
             let row: (line: Int, outcome: RecordMapping.Outcome)?
             do throws(FileRefusal) { row = try rows.next() } catch {
                 failure = .file(error)
@@ -294,8 +312,6 @@ package final class Importer {
                 batch.records.append(record)
             }
         }
-        if !batch.rejects.isEmpty { hasRejectedRow = true }
-        return batch
     }
 
     // MARK: Settling

@@ -8,6 +8,9 @@ package struct ImportMark: Equatable, Sendable {
     package var load: LogIndex
     /// A load applies its batches by this number, and those with the same in the order of the log.
     package var order: UInt32
+    /// The `order` of an owner's batches that are applied piece by piece, by the pieces' first keys. If each batch has
+    /// neighbouring keys, the steps then pass through the dataset once, however the source is ordered.
+    package static let keyOrder: UInt32 = 1 << 31
     /// The line of each operation, by which the load's outcome names a reject. Empty without a load.
     package var lines: [UInt32]
 

@@ -42,14 +42,14 @@ final class TestLoad {
     }
 
     /// Stages rows with these keys and names, in batches that must be taken.
-    func stage(_ rows: [(key: String, name: String)]) throws {
+    func stage(_ rows: [(key: String, name: String)], order: UInt32? = nil) throws {
         for start in stride(from: 0, to: rows.count, by: 500) {
             let operations = rows[start...].prefix(500).map {
                 WriteOperation(
                     kind: .put, dataset: dataset, key: Array($0.key.utf8), fields: [.init(FieldID(1), .string($0.name))]
                 )
             }
-            if let refusal = try stage(operations) { throw refusal }
+            if let refusal = try stage(operations, order: order) { throw refusal }
         }
     }
 

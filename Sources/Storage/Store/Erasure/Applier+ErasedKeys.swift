@@ -101,7 +101,9 @@ extension Applier {
                 // To another writer it is as if its row had been written first.
                 let blanks = load.isOwners ? [] : erased.flatMap { _ in StagedPiece.blankRow }
                 let value = (piece.value(of: kept) ?? []) + blanks
-                try set(piece.key, to: value.isEmpty ? nil : value, in: .loads, &transaction)
+                // Its own key may have the erased one.
+                try set(piece.key, to: nil, in: .loads, &transaction)
+                if !value.isEmpty { try set(LoadKey.piece(piece.key), to: value, in: .loads, &transaction) }
                 for row in erased where row.operation.kind != .delete && load.isOwners {
                     try reject(row.line, Rejection(.erased), in: &load, &transaction)
                 }

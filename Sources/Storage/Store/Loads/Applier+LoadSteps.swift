@@ -213,13 +213,17 @@ extension Applier {
         if load.isExclusive, load.phase == .applying, target.indexes.contains(where: { $0.index.uniqueColumns > 0 }),
             let value = piece.deletions(of: rest)
         {
-            let key = LoadKey.piece(piece.key, in: .written)
-            try set(key, to: (databases.loads.value(of: key, transaction) ?? []) + value, in: .loads, &transaction)
+            try append(value, toPiece: LoadKey.piece(piece.key, in: .written), &transaction)
         }
         if state.loadBits != 0, load.committedAt == entry.index {
             try noteLaterWrites(changes, keys: span, at: entry.index, &transaction)
         }
         return refused
+    }
+
+    private func append(_ rows: [UInt8], toPiece key: [UInt8], _ transaction: inout WriteTransaction) throws(StoreError)
+    {
+        try set(key, to: (databases.loads.value(of: key, transaction) ?? []) + rows, in: .loads, &transaction)
     }
 
     /// Keeps the rows of committed loads from undoing these writes.
@@ -240,17 +244,27 @@ extension Applier {
 
     // MARK: Weeding
 
-    /// Goes backwards through the rows that an exclusive load has written, and deletes each whose unique values another
-    /// record has too. So the first line with a value stays.
+    /// Finds the rows of an exclusive load whose unique values another record has too. Then it goes backwards through
+    /// their lines, and deletes each for which that still holds. So the first line with a value stays.
     private func weed(
         _ load: inout Load, on target: WriteTarget, at entry: LogEntry, _ transaction: inout WriteTransaction
     )
         throws(StoreError)
     {
-        let prefix = LoadKey.pieces(load.number, .written)
+        let (written, prefix) = (LoadKey.pieces(load.number, .written), LoadKey.pieces(load.number, .suspected))
         var rows = 0
         while try statuses(on: target, transaction).contains(where: { $0.duplicates > 0 }) {
             guard rows < Limits.indexStepRecords else { return }
+            if let stored = try databases.loads.rows(written, max: 1, transaction).first {
+                let piece = try StagedPiece(key: stored.key, bytes: stored.value)
+                try set(piece.key, to: nil, in: .loads, &transaction)
+                for row in piece.rows where try sharedField(of: piece.key(of: row), on: target, transaction) != nil {
+                    let key = LoadKey.suspect(line: row.line, ofPiece: piece.key)
+                    try append(Array(piece.bytes[row.range]), toPiece: key, &transaction)
+                }
+                rows += piece.rows.count
+                continue
+            }
             guard
                 let stored = try databases.loads.row(before: prefix + [UInt8](repeating: 0xFF, count: 15), transaction),
                 stored.key.starts(with: prefix)
@@ -264,7 +278,7 @@ extension Applier {
             }
             rows += piece.rows.count
         }
-        if try clear(prefix, most: 4 * Self.clearedPieces, &transaction) { load.phase = .done }
+        if try clear(LoadKey.pieces(load.number), most: 4 * Self.clearedPieces, &transaction) { load.phase = .done }
     }
 
     /// The first field of a unique index in which another record has the same values; nil if there is none.

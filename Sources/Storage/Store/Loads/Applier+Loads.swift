@@ -130,7 +130,11 @@ extension Applier {
         var load = load
         var piece = ByteWriter(capacity: StagedPiece.bytesMax)
         var (number, blanks) = (0, blanks[...])
+        var firstKey: ArraySlice<UInt8> = []
         for (place, operation) in write.operations.enumerated() {
+            if piece.count == 0, load.isOwners, mark.order == ImportMark.keyOrder {
+                firstKey = entry.payload[operation.key]
+            }
             if blanks.first == place {
                 blanks.removeFirst()
                 piece.write(raw: StagedPiece.blankRow)
@@ -142,7 +146,7 @@ extension Applier {
             guard isLast || piece.count + 4 + write.operations[place + 1].range.count > StagedPiece.bytesMax else {
                 continue
             }
-            let key = LoadKey.piece(number, of: load.number, order: mark.order, index: entry.index)
+            let key = LoadKey.piece(number, of: load.number, order: mark.order, firstKey: firstKey, index: entry.index)
             try set(key, to: piece.bytes, in: .loads, &transaction)
             load.bytes += UInt64(piece.count)
             number += 1

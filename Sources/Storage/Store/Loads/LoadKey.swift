@@ -5,6 +5,8 @@ import Core
 ///     a | load u64                                            → a `Load` that has not ended
 ///     o | load u64                                            → one that has
 ///     r | load u64 | section u8 | order u32 | index u64 | u16 → a `StagedPiece`
+///     r | load u64 | 0 | key order | key | index u64 | u16    → one that is applied by its first key, cut to 64 bytes
+///     r | load u64 | 3 | line u32 | index u64 | u16           → one of `Section.suspected`
 ///     j | load u64 | number u32                               → a reject: line u32 | `Rejection`
 ///     w | load u64 | digest 16                                → nothing; that key was written after the commit
 ///     e | dataset's code | 0 | digest 16                      → the time i64 of its erasure, and 1 if it is readmitted
@@ -18,6 +20,8 @@ enum LoadKey {
         case waiting
         /// The deletions of the records that an exclusive load has written.
         case written
+        /// Those of them whose records share a unique value, by line.
+        case suspected
     }
 
     static let active: [UInt8] = [UInt8(ascii: "a")], ended: [UInt8] = [UInt8(ascii: "o")]
@@ -31,22 +35,30 @@ enum LoadKey {
     }
 
     /// The key of a batch's piece with this number.
-    static func piece(_ number: Int, of load: LogIndex, order: UInt32, index: LogIndex) -> [UInt8] {
+    static func piece(
+        _ number: Int, of load: LogIndex, order: UInt32, firstKey: ArraySlice<UInt8> = [], index: LogIndex
+    ) -> [UInt8] {
         var out = ByteWriter(capacity: 24)
         out.write(UInt8(ascii: "r"))
         out.write(load.rawValue)
         out.write(Section.rows.rawValue)
         out.write(order)
+        out.bytes += firstKey.prefix(64)
         out.write(index.rawValue)
         out.write(UInt16(number))
         return out.bytes
     }
 
-    /// The same position in another section.
-    static func piece(_ key: [UInt8], in section: Section) -> [UInt8] {
-        var key = key
-        key[9] = section.rawValue
+    /// The same position without a record's key, in another section if one is given.
+    static func piece(_ key: [UInt8], in section: Section? = nil) -> [UInt8] {
+        var key = Array(key.prefix(14)) + key.suffix(10)
+        if let section { key[9] = section.rawValue }
         return key
+    }
+
+    /// The position of a piece's row among the suspected ones.
+    static func suspect(line: UInt32, ofPiece key: [UInt8]) -> [UInt8] {
+        Array(key.prefix(9)) + [Section.suspected.rawValue] + bytes(line) + key.suffix(10)
     }
 
     /// The prefix of the keys that were written after a load's commit.

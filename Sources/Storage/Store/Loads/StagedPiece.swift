@@ -3,7 +3,7 @@ import Records
 
 /// Some rows of one batch of a load: `(line u32 | operation) …`. No two have the same key.
 ///
-/// Rows are staged in pieces and applied in the order of their file, so staging only appends, whatever the keys are.
+/// Rows are staged in pieces, so staging writes whole pages, whatever the keys are.
 struct StagedPiece {
     /// A row where it lies in `bytes`.
     struct Row {

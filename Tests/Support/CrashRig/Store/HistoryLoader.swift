@@ -53,7 +53,8 @@ struct HistoryLoader {
             }
             var write = WriteCommand(
                 principal: history.owner, session: .none, sequence: 0, policyIndex: LogIndex(0), operations: operations)
-            write.mark = ImportMark(load: load, order: UInt32(staged), lines: numbers.map { UInt32($0 + 1) })
+            let order: UInt32 = staged == 1 ? 1 : ImportMark.keyOrder
+            write.mark = ImportMark(load: load, order: order, lines: numbers.map { UInt32($0 + 1) })
             sum += try take(.write(write)).rawValue
         } else if staged == Self.batches + 1 {
             erased = [Array("s\(load)".utf8)]
