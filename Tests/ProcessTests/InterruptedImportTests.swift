@@ -75,6 +75,21 @@ extension ProcessTests {
         #expect(try register.names() == ["n0": 15_000, "n1": 14_999, "n2": 15_000])
     }
 
+    /// Each line takes the number that the line before it gives up.
+    @Test func aLongFileWithScatteredKeysMayShiftUniqueValues() throws {
+        let register = try Register()
+        let (count, path): (Int, String) = (45_000, register.user.home.path + "/scattered.csv")
+        let fields: String = "fields: [{name: place, kind: int64, sensitivity: internal}]"
+        let dataset: String = "code: u, kind: data, owner: my-agency, class: sharedOnRequest, key: key, \(fields)"
+        try Files.write("{\(dataset), indexes: [{fields: [place], unique: [place]}]}\n", to: path + ".yaml")
+        try register.user.expect(register.user.run("apply", "-f", path + ".yaml"))
+        for shift in [0, 1] {
+            let rows: [String] = (1...count).map { "k\($0 * 7_919 % count),\($0 - shift)\n" }
+            try Files.write("key,place\n" + rows.joined(), to: path)
+            try register.user.expect(register.run("import", "u", "-f", path))
+        }
+    }
+
     @Test func anImportThatEndsBeforeItsCommitHasWrittenNothing() async throws {
         let register = try Register()
         try await register.stage("An").destroy()

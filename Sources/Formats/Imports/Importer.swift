@@ -166,7 +166,8 @@ package final class Importer {
     }
 
     private var isFull: Bool {
-        firstHeld != nil && held.bytes + unsettled.rejects.count * Self.rejectBytes >= Self.heldBytesMax
+        let waitingBytes = (unsettled.rejects.count + unsettled.changes.count) * Self.rejectBytes
+        return firstHeld != nil && held.bytes + waitingBytes >= Self.heldBytesMax
     }
 
     /// Sends the records that were held, and settles what waited for them.
@@ -266,10 +267,11 @@ package final class Importer {
         return batch
     }
 
-    /// Only an owner's load is applied by keys, and only rows that need no comparison and no other row may change places.
+    /// Only an owner's load is applied by keys, and only rows that need no comparison and no other row may change
+    /// places. In a dataset with records, a row may need a unique value that an earlier line gives up.
     private var maySort: Bool {
-        load != nil && sender.skipsUnchanged && rows.versionColumn == nil && !sender.readsMoreThanItWrites
-            && !held.mayHold
+        load != nil && sender.skipsUnchanged && dataset.summary?.figures?.records == 0 && rows.versionColumn == nil
+            && !sender.readsMoreThanItWrites && !held.mayHold
     }
 
     private func read(into batch: inout ImportBatch, rows count: Int, bytes: Int) {
