@@ -180,7 +180,21 @@ final class GroupTwins {
         if isSteward, sets.contains(where: { model[keyPath: $0] != shared[number][keyPath: $0] }) {
             model.isOwners = true
         }
-        if isAllowed { shared[number] = model }
+        guard isAllowed else { return }
+        if verb == .approve, shared[number].waiting.contains(code) { try interrupt(code, in: number) }
+        shared[number] = model
+    }
+
+    /// To accept a party that has left begins new copies also where its agency, or its system, is a member now.
+    private func interrupt(_ party: String, in number: Int) throws {
+        for system in Self.systems where system.hasPrefix(party) {
+            let member = system == party ? String(system.prefix(1)) : system
+            let code = "s\(number).\(member).\(system)".replacing("/", with: "-")
+            guard made[code]?.isApproved == true else { continue }
+            for verb in [CatalogueChange.Verb.suspend, .approve] {
+                try expanded.edit(.agreement, ["code": .string(code)], verb)
+            }
+        }
     }
 
     /// Deletes a system and makes it again. The expansion only interrupts it, since its agreements would go with it.
