@@ -90,7 +90,7 @@ import Testing
         let name: Data = plan[flag.upperBound...].split(separator: UInt8(ascii: "\""), maxSplits: 2)[1]
         let maps: [String] =
             ["\(build)/CKhoPlatform.build"]
-            + ["CLMDB", "COpenSSL", "CStatx", "CZlib"].map { "\(root.path)/Sources/Base/\($0)" }
+            + ["CISAL", "CLMDB", "COpenSSL", "CStatx", "CZlib"].map { "\(root.path)/Sources/Base/\($0)" }
         return [
             "-swift-version", "6", "-module-name", "Handler", "-package-name", String(decoding: name, as: UTF8.self),
             "-I", "\(build)/Modules", "-module-cache-path", "\(build)/ModuleCache",

@@ -45,11 +45,11 @@ struct ResultPage {
 
     /// Nil if nothing was written.
     private var undo: String? {
-        if let load = progress.load, progress.effect != .none {
+        if let load = progress.load?.rawValue.description, progress.effect != .none {
             return words.say(
                 """
                 The data centre can undo this update. Note what it needs, since this page is kept for 30 minutes: \
-                dataset \(pages.dataset.code), load \(String(load.rawValue)).
+                dataset \(pages.dataset.code), load \(load).
                 """)
         }
         guard let first = progress.firstIndex else { return nil }
