@@ -32,16 +32,20 @@ struct RunningLoad {
 
     /// Waits until the committed load is done. It times out if no row is applied for the timeout, and 50 µs more for
     /// each row, in which the nodes build indexes.
+    ///
+    /// Each question ends the query node's transaction, so it asks rarely while the end is far.
     func end() async throws(KhoError) -> LoadStatus {
         var (applied, since) = (UInt64(0), ContinuousClock.now)
         var pause = Duration.milliseconds(5)
+        let begun = since
         while true {
             let status = try await client.status(ofLoad: number, of: dataset, deadline: timeout)
             if status.phase == .done { return status }
             guard status.phase == .committed else { throw .brokenAnswer("a committed load is \(status.phase)") }
             if status.applied > applied { (applied, since) = (status.applied, .now) }
             guard .now - since < timeout + .microseconds(50) * Int(clamping: status.rows) else { throw .timedOut }
-            do { try await Task.sleep(for: pause) } catch { throw .cancelled }
+            let rest = applied == 0 ? .zero : (since - begun) * (Double(status.rows) / Double(applied) - 1)
+            do { try await Task.sleep(for: max(pause, min(rest / 2, .seconds(1)))) } catch { throw .cancelled }
             pause = min(pause * 2, .milliseconds(50))
         }
     }

@@ -70,17 +70,22 @@ final class IndexBuilder: Sendable {
         return idleAt == nil
     }
 
-    /// Proposes a round. Returns false if nothing may be done now, or a step was not applied.
+    /// Proposes rounds of steps. Returns false if nothing may be done now, or a step was not applied.
     private func step() throws(StoreError) -> Bool {
         let isLowOnSpace = ask { answer in replica.status { answer($0.isLowOnSpace) } } ?? true
-        let work = try store.withReadView { view throws(StoreError) -> Command? in
-            if let load = try view.nextLoadStep() { return .load(load) }
+        let work = try store.withReadView { view throws(StoreError) -> (step: Command, count: Int)? in
+            if let load = try view.nextLoadStep() { return (.load(load), try view.stepsAhead(of: load)) }
             guard let number = try view.nextIndexWork(isLowOnSpace: isLowOnSpace) else { return nil }
-            return try view.isDeclared(number) ? nil : .indexStep(index: number)
+            return try view.isDeclared(number) ? nil : (.indexStep(index: number), 1)
         }
         guard let work else { return false }
-        let steps = Array(repeating: work, count: replica.roundSteps)
-        guard case .applied? = ask({ replica.propose(steps: steps, $0) }) else { return false }
+        var count = work.count
+        // A barrier ends the transaction, and the steps of one transaction share the pages that they copy.
+        repeat {
+            let steps = Array(repeating: work.step, count: replica.roundSteps)
+            guard case .applied? = ask({ replica.propose(steps: steps, $0) }) else { return false }
+            count -= steps.count
+        } while count > 0
         return passBarrier()
     }
 

@@ -64,6 +64,14 @@ extension ReadView {
         return command
     }
 
+    /// About three quarters of the steps that the command's load still needs. A step too many does nothing.
+    package func stepsAhead(of command: LoadCommand) throws(StoreError) -> Int {
+        guard command.action == .step, let load = try Load.read(command.load, reader.transaction, databases) else {
+            return 0
+        }
+        return Int(load.rows - min(load.rows, load.appliedRows)) / Limits.indexStepRecords * 3 / 4
+    }
+
     /// The next entry that finishes the committed loads of a dataset in a private copy; nil if there is none.
     package func nextEntry(toFinishLoadsOf dataset: DatasetID) throws(StoreError) -> LogEntry? {
         let all = try runningLoads().filter { $0.dataset == dataset }
