@@ -54,7 +54,7 @@ let product: [Target] = [
         "Sources/Tool/kho",
         uses: [
             "Demo", "Standalone", "Deploy", "Inquiries", "Undo", "Transfer", "Recovery", "ClusterAdmin", "Authority",
-            "Console", "OpenAPI",
+            "Console", "OpenAPI", "Databases",
             "Imports", "Inference", "Reports", "Localization", "Tabular", "NodeFiles", "Replay", "Archive", "Backup",
             "Disclosures", "Store", "AdminClient", "AdminWire", "KhoClient", "Wire", "Tokens", "Catalogue", "Records",
             "Configuration", "Cryptography", "JSON", "Core", arguments,
@@ -146,6 +146,7 @@ let product: [Target] = [
     module("Sources/Formats/OpenAPI", uses: ["Tabular", "Records", "Core"], settings: unoptimized),
     module(
         "Sources/Formats/Imports", uses: ["Inference", "Tabular", "KhoClient", "Core"], settings: unoptimizedInTests),
+    module("Sources/Formats/Databases", uses: ["Tabular", "Records", "Threads", "Core"], settings: unoptimizedInTests),
     module("Sources/Formats/Inference", uses: ["Tabular", "Catalogue", "Records", "JSON", "Core"]),
     module(
         "Sources/Formats/Reports", uses: ["Localization", "Tabular", "AdminWire", "Records", "Core"],
@@ -423,6 +424,7 @@ let testTargets: [Target] = [
         ]),
 
     // Formats.
+    tests("Tests/Formats/DatabasesTests", uses: ["kho", "khod", "Databases", "JSON", "Core", "Harness", "TestSupport"]),
     tests("Tests/Formats/ImportsTests", uses: ["Imports", "Inference", "Tabular", "KhoClient", "Core"]),
     tests(
         "Tests/Formats/ReportsTests",

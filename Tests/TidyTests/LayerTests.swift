@@ -8,7 +8,7 @@ import Testing
     /// The other rules would pass on a manifest that was misread.
     @Test func everySourceBelongsToAModuleOfTheManifest() throws {
         let folders = package.modules.map { $0.path + "/" }
-        #expect(folders.count == 72)
+        #expect(folders.count == 73)
         let paths = try package.swiftFiles(below: "Sources").map(\.path)
         #expect(paths.filter { path in !folders.contains { path.hasPrefix($0) } } == [])
     }

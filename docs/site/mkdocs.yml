@@ -25,6 +25,7 @@ nav:
   - For clerks:
       - sharing/clerks.md
       - data/import-export.md
+      - data/databases.md
       - sharing/person-request.md
   - For stewards:
       - sharing/stewards.md

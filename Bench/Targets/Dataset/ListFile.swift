@@ -54,7 +54,7 @@ package struct ListFile: Sendable {
     ///
     /// - Parameter separator: nil makes each line one cell.
     func forEachRow(separator: UInt8?, _ visit: (Row) throws -> Bool) throws {
-        let reader = CSVRows(TextBlocks(text), separator: separator ?? 0)
+        let reader = CSVRows(TextBlocks(text), separator: Unicode.Scalar(separator ?? 0))
         var row = FileRow()
         do {
             while try reader.next(&row) {

@@ -30,10 +30,7 @@ package struct ImportArguments: Equatable, Sendable {
     ]
     /// The options that may be repeated, for several columns or words.
     private static let repeatable = ["decimal", "dates", "ignore", "key-from", "lists", "digits", "null", "readmit"]
-    private static let signs: [String: UInt8] = [
-        ",": UInt8(ascii: ","), ";": UInt8(ascii: ";"), "|": UInt8(ascii: "|"), "tab": 9, "\t": 9, "\\t": 9,
-        "comma": UInt8(ascii: ","), "semicolon": UInt8(ascii: ";"), "bar": UInt8(ascii: "|"),
-    ]
+    private static let signs: [String: Unicode.Scalar] = ["tab": "\t", "comma": ",", "semicolon": ";", "bar": "|"]
 
     package init() {}
 
@@ -58,7 +55,8 @@ package struct ImportArguments: Equatable, Sendable {
         case "encoding":
             let names = TextEncoding.allCases.map(\.rawValue).joined(separator: ", ")
             hints.encoding = try option.value("is one of \(names)", TextEncoding.init)
-        case "separator": hints.separator = try option.value("is comma, semicolon, bar or tab") { Self.signs[$0] }
+        case "separator":
+            hints.separator = try option.value("is comma, semicolon, bar, tab or one other character", Self.sign)
         case "header":
             hints.header = try option.value("is a line, from 1 to 1000") {
                 Int($0).flatMap { (1...1_000).contains($0) ? $0 : nil }
@@ -79,7 +77,7 @@ package struct ImportArguments: Equatable, Sendable {
         case "dates": try option.add(to: &hints.dates, "is ymd, dmy or mdy", DateOrder.init)
         case "lists":
             try option.add(to: &hints.lists, "is comma, semicolon or bar") { text in
-                Self.signs[text].flatMap { ListSign(rawValue: String(UnicodeScalar($0))) }
+                Self.sign(text).flatMap { ListSign(rawValue: String($0)) }
             }
         case "digits":
             try option.add(to: &hints.digits, "is from 1 to 64") { text in
@@ -87,6 +85,13 @@ package struct ImportArguments: Equatable, Sendable {
             }
         default: throw option.fault("is not an option of an import")
         }
+    }
+
+    /// A separator by its name, as it is, or as messages show a control character.
+    private static func sign(_ text: String) -> Unicode.Scalar? {
+        let control = (0..<0x20).lazy.map { Unicode.Scalar(UInt8($0)) }.first { String($0).showingHidden == text }
+        let sign = signs[text] ?? (text.unicodeScalars.count == 1 ? text.unicodeScalars.first : control)
+        return sign == "\"" || sign == "\n" || sign == "\r" ? nil : sign
     }
 
     private static func columns(_ text: String) -> [String] {

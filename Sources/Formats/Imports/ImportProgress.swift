@@ -76,6 +76,9 @@ package struct ImportOptions: Sendable {
     package var readmitted: [[UInt8]] = []
     /// False for writes that are no import. They are sent as ordinary batches.
     package var isLoad: Bool = true
+    /// The load of a query's rows, which has begun before the query. It commits only if no other load of the writer has
+    /// since, so that older rows never replace newer ones.
+    package var queriedIn: RunningLoad?
     /// Gives each record's write, for a caller that has decided its kind and condition. No record is read then.
     package var plannedWrite: (@Sendable (MappedRecord) -> WriteOperation)?
 
@@ -131,6 +134,8 @@ package struct RejectGroups: Equatable, Sendable {
         package var message: String
         package var records: Int
         package var firstLine: Int
+        /// `Reject.key` of that line.
+        package var firstKey: String?
     }
 
     /// The groups, in order of first occurrence.
@@ -155,7 +160,8 @@ package struct RejectGroups: Equatable, Sendable {
         if let position {
             groups[position].records += 1
         } else if groups.count < Self.groupsMax {
-            groups.append(Group(column: reject.column, message: message, records: 1, firstLine: reject.line))
+            groups.append(
+                Group(column: reject.column, message: message, records: 1, firstLine: reject.line, firstKey: reject.key))
         } else {
             others += 1
         }

@@ -7,9 +7,10 @@ extension Importer {
     func begin() async throws(ImportFailure) {
         if options.plannedWrite == nil { sender.skipsUnchanged = await sender.client.isOwner(of: dataset) }
         if options.isLoad {
-            do throws(KhoError) { load = try await RunningLoad(of: dataset.id, by: sender.client, options) } catch {
-                throw .client(error)
-            }
+            load = options.queriedIn
+            do throws(KhoError) {
+                if load == nil { load = try await RunningLoad(of: dataset.id, by: sender.client, options) }
+            } catch { throw .client(error) }
             sender.mark = ImportMark(load: load?.number ?? LogIndex(0))
         }
         progress.load = load?.number
@@ -29,6 +30,7 @@ extension Importer {
         var load = running
         load.commit.omitsRows =
             load.commit.reliesOnDataset || options.omitsRows && (progress.unchanged > 0 || rows is StoredChanges)
+        if options.queriedIn != nil { load.commit.reliesOnDataset = true }
         do throws(KhoError) {
             guard failure == nil else { throw .cancelled }
             progress.effect = .unknown

@@ -364,7 +364,10 @@ package final class Importer {
 
     private func tellRejects() {
         guard !untold.isEmpty else { return }
-        let sorted = exchange(&untold, with: []).sorted { $0.line < $1.line }
+        var sorted = exchange(&untold, with: []).sorted { $0.line < $1.line }
+        if let keyOfRow = rows.file?.keyOfRow {
+            for index in sorted.indices { sorted[index].key = keyOfRow(sorted[index].line) }
+        }
         for reject in sorted { rejects.add(reject) }
         do throws(FileError) { try journal?.write(sorted) } catch { fail(error) }
     }

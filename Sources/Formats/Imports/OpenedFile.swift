@@ -27,6 +27,11 @@ package struct OpenedFile {
     private var surveyed: SurveyedFile?
     /// The fields that some row has. Empty without `keys`.
     private var namedFields: [FieldID] = []
+    /// Of a query: a log index from before it began.
+    private var queriedAfter: LogIndex?
+
+    /// Whether the rows are those of a query.
+    package var isQuery: Bool { records.keyOfRow != nil }
 
     /// The code of the dataset from which the file was exported, if it says so.
     package var source: String? { records.versionColumn?.dataset ?? (origin?.dataset == "" ? nil : origin?.dataset) }
@@ -63,13 +68,7 @@ package struct OpenedFile {
             }
             return
         }
-        for column in hints.keyColumns where !dataset.hasPersonalKey {
-            guard case .field(let part) = ColumnNames(dataset).target(of: column), part.sensitivity >= .personal
-            else { continue }
-            throw FileRefusal(
-                "the keys would have personal data, and the dataset's keys are not personal", column: column,
-                remedy: "ask an administrator to give the dataset keySensitivity: personal")
-        }
+        try dataset.checkKey(from: hints.keyColumns)
         var hints = hints
         if hints.keyColumns.isEmpty, !dataset.keyParts.isEmpty,
             !SurveyedFile.hasKey(file, names: ColumnNames(dataset), hints)
@@ -105,6 +104,19 @@ package struct OpenedFile {
             requiresAll: dataset.takesWholeRecords(isWhole))
     }
 
+    /// The result of a query.
+    ///
+    /// - Parameter load: it has begun before the query; nil for a dry run.
+    package init(
+        _ table: TypedTable, _ reading: TypedReading, for dataset: DatasetDescription, isWhole: Bool, in load: RunningLoad?
+    ) throws(FileRefusal) {
+        let (records, keys) = try reading.records(of: table, requiresAll: dataset.takesWholeRecords(isWhole))
+        (self.records, self.keys, lastLine) = (records, keys, table.rowCount)
+        lacksKeys = table.rowCount > 0 && keys.count == 0
+        queriedAfter = load?.number
+        try divide(missing: reading.missing, in: dataset, isWhole: isWhole)
+    }
+
     private init(_ surveyed: SurveyedFile, for dataset: DatasetDescription, isWhole: Bool) throws(FileRefusal) {
         records = try surveyed.records(requiresAll: dataset.takesWholeRecords(isWhole))
         (assumptions, keys, lastLine) = (surveyed.assumptions, surveyed.keys, surveyed.lastLine)
@@ -113,16 +125,23 @@ package struct OpenedFile {
         origin = surveyed.origin
         self.surveyed = surveyed
         namedFields = records.fields
+        try divide(missing: surveyed.missing, in: dataset, isWhole: isWhole)
+        if versions(of: dataset) != nil { downloadedKeys = try surveyed.versionedKeys() }
+    }
+
+    /// Divides the fields without a column into those that are kept and those that are cleared.
+    private mutating func divide(missing: [FieldDefinition], in dataset: DatasetDescription, isWhole: Bool)
+        throws(FileRefusal)
+    {
         let keeping = dataset.fieldsKept(isWhole: isWhole)
-        kept = surveyed.missing.filter { keeping.contains($0.id) }
-        cleared = surveyed.missing.filter { !keeping.contains($0.id) && dataset.schema.field($0.id) != nil }
+        kept = missing.filter { keeping.contains($0.id) }
+        cleared = missing.filter { !keeping.contains($0.id) && dataset.schema.field($0.id) != nil }
         if dataset.needsEveryField(isWhole: isWhole), !cleared.isEmpty {
             let names = cleared.map(\.name).joined(separator: ", ")
             throw FileRefusal(
                 "without the right to get or scan, the fields that the file lacks cannot be kept (\(names))",
                 remedy: "add their columns, or give \(option: "whole") to clear them")
         }
-        if versions(of: dataset) != nil { downloadedKeys = try surveyed.versionedKeys() }
     }
 
     /// Its column of versions, unless that is another dataset's.
@@ -163,7 +182,7 @@ package struct OpenedFile {
     ) async throws(KhoError) -> MirrorPlan {
         try await MirrorPlan(
             of: dataset, keeping: keys, by: client, timeout: timeout, context: context,
-            after: (versions(of: dataset)?.index, source == dataset.code ? exportTime : nil))
+            after: (queriedAfter ?? versions(of: dataset)?.index, source == dataset.code ? exportTime : nil))
     }
 
     /// Adds what the file decides to the options. Throws if its rows are to be compared with their records, and the
@@ -260,6 +279,28 @@ package struct OpenedFile {
 }
 
 extension DatasetDescription {
+    /// How the columns of a query become records. Throws if a column is new, or a field has none.
+    package func reading(of columns: [TypedColumn], _ hints: ReadingHints, isWhole: Bool) throws(FileRefusal)
+        -> TypedReading
+    {
+        try checkKey(from: hints.keyColumns)
+        var hints = hints
+        if hints.keyColumns.isEmpty { hints.keyColumns = keyParts.map(\.name) }
+        let expected = isWhole ? [] : schema.fields.filter { writable.contains($0.id) }
+        return try TypedReading(columns, names: ColumnNames(self), hints, expected: expected)
+    }
+
+    /// Throws if keys of these columns would show personal data.
+    fileprivate func checkKey(from columns: [String]) throws(FileRefusal) {
+        for column in columns where !hasPersonalKey {
+            guard case .field(let part) = ColumnNames(self).target(of: column), part.sensitivity >= .personal
+            else { continue }
+            throw FileRefusal(
+                "the keys would have personal data, and the dataset's keys are not personal", column: column,
+                remedy: "ask an administrator to give the dataset keySensitivity: personal")
+        }
+    }
+
     /// Whether a record replaces the existing one, and so needs every required field.
     fileprivate func takesWholeRecords(_ isWhole: Bool) -> Bool { isWhole || !knowsItsRecords }
 }

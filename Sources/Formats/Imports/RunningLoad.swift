@@ -3,7 +3,7 @@ import Inference
 import KhoClient
 
 /// An import's load, from its beginning to its outcome. Owned by the `Importer`.
-struct RunningLoad {
+package struct RunningLoad: Sendable {
     let number: LogIndex
     /// What the batches so far add up to.
     var commit: LoadVerb.Commit = LoadVerb.Commit()
@@ -12,7 +12,7 @@ struct RunningLoad {
     private let timeout: Duration
 
     /// Nil if the cluster takes the rows only as ordinary batches.
-    init?(of dataset: DatasetID, by client: KhoClient, _ options: ImportOptions) async throws(KhoError) {
+    package init?(of dataset: DatasetID, by client: KhoClient, _ options: ImportOptions) async throws(KhoError) {
         guard
             let number = try await client.beginLoad(
                 of: dataset, readmitting: options.readmitted, deadline: options.timeout)
@@ -28,7 +28,9 @@ struct RunningLoad {
     }
 
     /// Frees the staged rows sooner than their expiry, if the cluster answers at once.
-    func abort() async { try? await client.abortLoad(number, of: dataset, deadline: min(timeout, .seconds(2))) }
+    package func abort() async {
+        try? await client.abortLoad(number, of: dataset, deadline: min(timeout, .seconds(2)))
+    }
 
     /// Waits until the committed load is done. It times out if no row is applied for the timeout, and 50 µs more for
     /// each row, in which the nodes build indexes.

@@ -16,17 +16,20 @@ package final class ImportFiles: ImportJournal {
     /// Why the list could not be written.
     package private(set) var failure: CommandError?
     private let rejectsPath: String?
+    private let hasKeys: Bool
     private let watch: ImportWatch
     private var list: OutputFile?
 
-    package init(rejects path: String?, _ watch: ImportWatch) {
+    /// - Parameter hasKeys: the rows are those of a query.
+    package init(rejects path: String?, hasKeys: Bool = false, _ watch: ImportWatch) {
+        self.hasKeys = hasKeys
         rejectsPath = path
         self.watch = watch
     }
 
     /// Whether the file holds something other than a list of rejects.
     package static func isOtherFile(_ path: String) -> Bool {
-        Paths.hasContents(path) && !ProtectedFiles.start(of: path).starts(with: RejectsFile.header)
+        Paths.hasContents(path) && !ProtectedFiles.start(of: path).starts(with: RejectsFile.titles)
     }
 
     /// Appends rejects to the list. The error only stops the importer; `failure` has the cause.
@@ -34,7 +37,8 @@ package final class ImportFiles: ImportJournal {
         guard let rejectsPath else { return }
         do throws(CommandError) {
             if let failure { throw failure }
-            let bytes = (list == nil ? RejectsFile.header : []) + RejectsFile.lines(rejects)
+            let bytes =
+                (list == nil ? RejectsFile.header(hasKeys: hasKeys) : []) + RejectsFile.lines(rejects, hasKeys: hasKeys)
             if list == nil { list = try OutputFile(rejectsPath) }
             try list?.write(bytes)
         } catch {

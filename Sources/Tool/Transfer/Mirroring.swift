@@ -41,12 +41,18 @@ package struct Mirroring {
         } catch { throw CommandError(error) }
         if !plan.newer.isEmpty {
             let count = HumanText.grouped(plan.newer.count)
-            StandardStreams.note("records that the file lacks and that stay, being newer than its download: \(count)")
+            StandardStreams.note(
+                input.isQuery
+                    ? "records that the source lacks and that stay, being newer than the query: \(count)"
+                    : "records that the file lacks and that stay, being newer than its download: \(count)")
         }
         let count = plan.surplus.count
         guard count > 0 else { return }
         let (records, total) = (HumanText.grouped(count), HumanText.grouped(plan.records))
-        StandardStreams.note("the file does not have \(records) of \(total) records of \(dataset.code):")
+        StandardStreams.note(
+            input.isQuery
+                ? "the source does not have \(records) of \(total) records of \(dataset.code):"
+                : "the file does not have \(records) of \(total) records of \(dataset.code):")
         for surplus in plan.surplus.prefix(Self.shownMax) {
             StandardStreams.writeError(asItIs: "  \(HumanText.escaped(surplus.text))\n")
         }

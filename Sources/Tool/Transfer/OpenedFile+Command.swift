@@ -38,7 +38,7 @@ extension OpenedFile {
             StandardStreams.note(
                 "the file is read as follows: \(assumptions.map(\.commandLine).joined(separator: ", "))")
         }
-        if let missing = missingFields(isWhole: isWhole) { StandardStreams.note(.relayed(missing)) }
+        if !isQuery, let missing = missingFields(isWhole: isWhole) { StandardStreams.note(.relayed(missing)) }
         if let shortenedLine {
             StandardStreams.warn("texts lose the white space or =\"…\" around them, first in line \(shortenedLine)")
             StandardStreams.note("a file of kho node extract or kho export needs --exact to stay unchanged")
@@ -124,6 +124,7 @@ extension CommandError {
         let mending: Message? =
             refusal.line > 0 ? "correct line \(refusal.line) of \(file), then repeat the command" : nil
         self = .badData(.relayed(refusal.message), remedy: refusal.remedy.map { .relayed($0.commandLine) } ?? mending)
+        details = refusal.newFields.map { .verbatim($0.yamlLine) }
         place = refusal.line > 0 ? "\(file):\(refusal.line)" : file
         object = refusal.column.map(Message.verbatim)
         if refusal.line > 0 { line = refusal.line }

@@ -59,18 +59,21 @@ extension Advice {
 
     private static func codes() throws -> [Advice] {
         [
-            read("adds them", "ma,cccd,xa\nA,24000000001,7\n", ["--digits cccd=12": "A 024000000001 7"]),
             read(
-                "adds them", "ma,nganh\nA,111\nB,0112\nC,0113|4711\n",
-                ["--digits nganh=4": "A 0111; B 0112; C 0113|4711"]),
+                "adds the missing", "ma,cccd,xa\nA,24000000001,7\n",
+                ["--digits cccd=12": "A 024000000001 7", "--digits cccd=1": "A 24000000001 7"]),
+            read(
+                "adds the missing", "ma,nganh\nA,111\nB,0112\nC,0113|4711\n",
+                ["--digits nganh=4": "A 0111; B 0112; C 0113|4711", "--digits nganh=1": "A 111; B 0112; C 0113|4711"]),
             Advice(
                 says: "adds them", target: .dataset(), file: try workbook(["S": "ma,cccd\nA,#24000000001"]),
-                ways: ["--digits cccd=12": "A 024000000001"]),
+                given: "--digits cccd=1", ways: ["--digits cccd=12": "A 024000000001"]),
+            infer("will ask for", "ma,v\nA,7687\nB,07210\n", ["--digits <v=5>": "A 07687; B 07210"]),
             read("keys of 4 to 5", "ma,xa\n7687,7\n17210,8\n", ["--digits ma=5": "07687 7; 17210 8"]),
             read("apostrophe as part", "ma,xa\nA,'012\nB,'00123\n", ["--digits xa=3": "A 012; B 00123"]),
             Advice(
                 says: "adds the missing zeros", target: .dataset(digits: 5), file: Array("ma,xa\n7687,7\n".utf8),
-                ways: ["--digits ma=5": "07687 7"]),
+                ways: ["--digits ma=5": "07687 7", "--digits ma=1": "7687 7"]),
             Advice(
                 says: "none is missing", target: .dataset(digits: 12), file: Array("ma,xa\n120000002,7\n".utf8),
                 ways: ["--digits ma=1": "120000002 7"]),

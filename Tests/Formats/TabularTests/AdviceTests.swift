@@ -19,10 +19,10 @@ import Testing
         "whole": "PartialImportTests", "mirror": "PartialImportTests", "remove-at-most": "PartialImportTests",
         "diff": "../HTTP/StewardPagesTests/EditingTests", "overwrite": "../HTTP/StewardPagesTests/EditingTests",
     ]
-    /// Beginnings of texts whose options say nothing of how a file is read.
+    /// Beginnings of texts whose options say nothing of how a file is read. DatabasesTests follow the last ones.
     private static let unrelated: [String] = [
         "kho delete ", "--format csv, jsonl or xlsx", "The agency that kho start", "add --context", "--context",
-        "the interrupted export had", "to write every row",
+        "the interrupted export had", "to write every row", "name a column so", "--source", "--fill cannot be combined",
     ]
 
     /// The options of a way, each with the text that the message must have for it.

@@ -57,7 +57,7 @@ import Testing
             "ma_so,ngay_cap,cap_nhat\nA,03/04/1980,12/31/2026 08:00\n",
             "the date order of other columns for ngay_cap in line 2 (or --dates ngay_cap=dmy)"
         ),
-        ("ma_so,ten,von\nA1,An,5\nA2,Hà\nA3,Lê,1\n", "missing cells of lines that are too short (first in line 3)"),
+        ("ma_so,ten,von\nA1,An,5\nA2,Hà\nA3,Lê\n", "missing cells of lines that are too short (first in line 3)"),
         ("DANH SÁCH\n,Đơn vị tính: nghìn đồng\nma_so,von\nA,500\n", "numbers not multiplied by the unit in line 2"),
         ("(Triệu đồng)\nma_so,von\nA,500\n", "numbers not multiplied by the unit in line 1"),
         (#"{"ma_so":"A","lao_dong":500.000}"#, "like 500.000 as 500 in column \"lao_dong\" (first in line 1)"),

@@ -180,7 +180,7 @@ import Testing
             .init(line: 2, column: "a,b", rule: .cells, message: "m"),
             .init(line: 3, rule: .schema(.required), message: "say \"x\""),
         ])
-        let text = String(decoding: RejectsFile.header + lines, as: UTF8.self)
+        let text = String(decoding: RejectsFile.header() + lines, as: UTF8.self)
         #expect(text == "line,column,rule,message\r\n2,\"a,b\",cells,m\r\n3,,required,\"say \"\"x\"\"\"\r\n")
     }
 }

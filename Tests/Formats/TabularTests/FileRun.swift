@@ -47,7 +47,7 @@ struct FileRun {
                 let proposal = try DatasetProposal(file, arguments.hints)
                 kinds = proposal.fields.map(\.kind)
                 messages = proposal.warnings + proposal.notes + proposal.remarks.values.joined().map(\.text).sorted()
-                try read(file, proposal.names, proposal.options, CodeDigits())
+                try read(file, proposal.names, proposal.optionsKeepingCodes, CodeDigits())
             case let .dataset(key, digits):
                 var stored = CodeDigits()
                 (stored.keys, stored.isNew) = (digits, digits == 0)

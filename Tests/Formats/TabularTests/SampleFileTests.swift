@@ -70,7 +70,6 @@ import Testing
         ("header-of-two-rows.csv", "the header above line 3 (--header)"),
         ("row-number-column.csv", "without column STT (--ignore)"), ("empty-columns-and-rows-behind-the-data.csv", ""),
         ("empty-rows-behind-the-data.csv", ""),
-        ("last-empty-cells-left-out.csv", "null for the missing cells of lines that are too short (first in line 3)"),
         ("every-cell-quoted.csv", ""),
         ("true-false-in-capitals.csv", ""), ("dates-as-dd-mm-yyyy.csv", "day before month (--dates)"),
         ("times-with-offset-07.csv", ""), ("times-with-seven-places.csv", ""),
@@ -184,10 +183,9 @@ import Testing
         #expect(refusal("ma_so,ten\n100.0,An\n100.1,Hà\n") == "[]")
     }
 
-    /// The last row has fewer cells and no line end, and all others have all.
     @Test func aRowThatIsCutOffIsNotTaken() {
         #expect(refusal("ma_so,ten,lao_dong\nCS-1,An,4\nCS-2,Hà")?.contains("the line has 2 cells") == true)
-        #expect(refusal("ma_so,ten,lao_dong\nCS-1,An,4\nCS-2,Hà\n") == "[]")
+        #expect(refusal("ma_so,ten,lao_dong\nCS-1,An,4\nCS-2,Hà\n")?.contains("the line has 2 cells") == true)
     }
 
     /// Whoever writes accents means these, wherever a keyboard sets them.

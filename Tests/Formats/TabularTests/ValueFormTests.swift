@@ -124,8 +124,7 @@ import Testing
     }
 
     @Test func anImportNamesLostAndAddedZeros() throws {
-        #expect(
-            try run("cccd", ["24000000001"], .dataset()).says("lost leading zeros in column \"cccd\" (first in line 2"))
+        #expect(try run("cccd", ["24000000001"], .dataset()).says("this code is too short"))
         let padded = try FileRun("ma,cccd\nA,24000000001\nB,120000002\n", .dataset(), [("digits", "cccd=12")])
         #expect(padded.says("zeros added to codes that look complete in column \"cccd\" (first in line 3)"))
         #expect(try FileRun("cmnd,ten\n120000002,An\n", .dataset(key: "cmnd", digits: 12)).values == "120000002 An")

@@ -171,11 +171,10 @@ import Testing
         for text in [String(repeating: "ế", count: 32_768), String(repeating: "\u{1F600}", count: 16_384)] {
             let other = WorkbookRecords(columns, Self.source(columns.fields))
             try other.begin(into: &out)
-            #expect(
-                throws: RecordWriterError.limit(
-                    "ghi_chu has more than 32,767 characters, the most that a cell of Excel holds")
-            ) { try write(text, to: other) }
+            try write(text, to: other)
+            #expect(other.tooLongCount == 1)
         }
+        #expect(workbook.tooLongCount == 0)
         try write("3", to: workbook)
         try write("4", to: workbook)
         #expect(throws: RecordWriterError.tooManyRecords) { try write("5", to: workbook) }

@@ -5,8 +5,8 @@ import Testing
 @testable import Inference
 @testable import Tabular
 
-/// Workbooks of Excel 97 to 2003. LibreOffice has saved the samples, except the two that xlwt has written: those with a
-/// formula without a result, and with a last row.
+/// Workbooks of Excel 97 to 2003. LibreOffice has saved the samples, except the three that xlwt has written: those with a
+/// formula without a result, with a last row, and with emoji.
 @Suite struct XLSTests {
     private static let remedy: String = "open it in Excel or LibreOffice, and save it as .xlsx without a password"
 
@@ -57,11 +57,26 @@ import Testing
 
     @Test(arguments: [
         ("formula-without-a-result.xls", "a formula has no result"), ("last-row.xls", "may be cut off"),
-        ("text-of-a-formula-saved-as-zero.xls", "text as zero"),
     ])
     func whatMayBeIncompleteIsRefused(_ name: String, _ message: String) throws {
         let refusal = #expect(throws: FileRefusal.self) { try Self.contents(sample(name)) }
         #expect(refusal?.message.contains(message) == true)
+    }
+
+    @Test func aZeroThatMayBeATextConcernsOnlyItsCell() throws {
+        #expect(try Self.contents(sample("text-of-a-formula-saved-as-zero.xls")).count { $0.contains("#ZERO?") } == 1)
+        let rows = try Self.contents(sample("formulas-that-give-zero.xls")).joined(separator: "\n")
+        #expect(rows.ranges(of: "number 0 | number 0 | number 0 | error #ZERO?").count == 3, "\(rows)")
+    }
+
+    @Test func theFilesOfOtherWritersAreRead() throws {
+        let rows = try Self.contents(sample("unended-chain-and-split-emoji.xls"))
+        #expect(rows.count { $0.hasSuffix(String(repeating: "👍", count: 201)) } == 40)
+    }
+
+    @Test func aFailureOfTheConverterDoesNotBlameTheFile() throws {
+        let refusal = try refusal { $0.script = $0.script.replacing("row_values(row)", with: "row_values(1, 2, 3, 4)") }
+        #expect(refusal?.message.hasPrefix("the converter for .xls has failed") == true)
     }
 
     @Test func aCutFileIsRefused() throws {

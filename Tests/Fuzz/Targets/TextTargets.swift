@@ -60,7 +60,8 @@ let inferenceTarget: FuzzTarget = .init(
     name: "inference",
     run: { bytes in
         guard let proposal = try? DatasetProposal(InputFile(bytes, name: "file")) else { return }
-        let file: SurveyedFile = try .init(InputFile(bytes, name: "file"), names: proposal.names, proposal.options)
+        let file: SurveyedFile = try .init(
+            InputFile(bytes, name: "file"), names: proposal.names, proposal.optionsKeepingCodes)
         let records = try file.records(requiresAll: true)
         var count: Int = 0
         while let (_, outcome) = try records.next() {

@@ -38,7 +38,7 @@ import Testing
         hints.lists.all = .semicolon
         hints.digits.columns = ["xa": 5]
         (hints.ignored, hints.nulls, hints.separator, hints.zone, hints.header) = (
-            ["STT", "Ghi chú"], ["x"], 9, 420, 3
+            ["STT", "Ghi chú"], ["x"], "\t", 420, 3
         )
         (hints.columns, hints.sheet, hints.encoding) = (["ma_so", "", "Tên cơ sở"], "Trang 1", .tcvn3)
         (hints.format, hints.normalises) = (.json, true)
@@ -48,7 +48,7 @@ import Testing
 
     @Test(arguments: [
         ("decimal", "."), ("dates", "ymd=a"), ("digits", "65"), ("digits", "xa=0"), ("lists", "tab"),
-        ("separator", "a"), ("zone", "a"), ("header", "0"), ("header", "9223372036854775807"), ("encoding", "a"),
+        ("separator", "ab"), ("zone", "a"), ("header", "0"), ("header", "9223372036854775807"), ("encoding", "a"),
         ("format", "a"), ("exact", "1"),
         ("mirror", "true"),
     ])

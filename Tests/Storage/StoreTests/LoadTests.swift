@@ -87,6 +87,14 @@ import Testing
         #expect(try plain.tryCommit() == nil)
     }
 
+    @Test func aLoadWithoutRowsOutdatesOthersToo() throws {
+        let world = try Fixture.forLoads(records: 2)
+        let (older, unchanged) = (try TestLoad(world), try TestLoad(world))
+        try older.stage([("k0000", "older")])
+        try unchanged.finish()
+        #expect(try older.tryCommit { $0.reliesOnDataset = true }?.reason == .loadOutdated)
+    }
+
     @Test func aWritersNextLoadWaitsForItsRunningOneAndKeepsTheirOrder() throws {
         let world = try Fixture.forLoads(records: 1)
         let (large, small) = (try TestLoad(world), try TestLoad(world))

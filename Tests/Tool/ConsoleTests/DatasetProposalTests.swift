@@ -196,8 +196,9 @@ import Testing
         let file = try InferredFile(text: "Mã,\(title),Năm\nA1,\(first),2025\nA2,\(second),2026\n")
         #expect(file.proposal.fields.map(\.kind) == [kind, .int64])
         #expect(file.yaml.contains("--digits \(file.proposal.fields[0].name)=5") && !file.yaml.contains("--digits nam"))
-        #expect(file.proposal.doubts.count == (second == "07210" ? 1 : 0))
-        #expect(try InferredFile(text: "\(title),Tên\n7687,a\n07210,a\n").proposal.doubts.count == 1)
+        #expect(file.proposal.warnings.count { $0.contains("will ask for --digits") } == (second == "07210" ? 1 : 0))
+        let keyed = try InferredFile(text: "\(title),Tên\n7687,a\n07210,a\n").proposal
+        #expect(keyed.warnings.count { $0.contains("will ask for --digits") } == 1)
     }
 
     @Test func aWordForNoNumberStaysInATextColumn() throws {

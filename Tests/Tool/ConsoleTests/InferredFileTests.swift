@@ -33,7 +33,7 @@ struct InferredFile {
         #expect(dataset.schema.fields == proposal.fields)
         let names = ColumnNames(
             schema: dataset.schema, keyName: dataset.keyName, keyTitle: document["keyTitle"]?.string)
-        let read = try SurveyedFile(file, names: names, proposal.options).records(requiresAll: true)
+        let read = try SurveyedFile(file, names: names, proposal.optionsKeepingCodes).records(requiresAll: true)
         while let (_, outcome) = try read.next() { if case let .record(record) = outcome { records.append(record) } }
         #expect(records.count == proposal.records)
     }
@@ -49,13 +49,14 @@ struct InferredFile {
         "json-list-cut-off.json", "long-codes-became-exponents.csv", "text-decoded-wrongly-once-is-taken.csv",
         "text-in-tcvn3-letters-is-taken.csv", "windows-1258.csv", "question-marks-in-windows-1252.csv",
         "every-kind-of-cell.xls", "every-kind-of-cell.xlsx", "formula-without-a-result.xls", "last-row.xls",
-        "text-of-a-formula-saved-as-zero.xls",
+        "formulas-that-give-zero.xls", "unended-chain-and-split-emoji.xls",
     ]
     private static let rejected: [String: [Int]] = [
         "amount-shortened-by-excel.csv": [2], "comma-in-a-number-shifts-the-cells.csv": [3],
         "form-with-a-merged-total.xlsx": [8], "second-table-has-a-column-more.csv": [6, 7],
         "one-gap-in-each-good-column.csv": [12], "statistics-with-footnotes.csv": [7, 8, 9],
         "signatures-become-records.xlsx": [9, 10], "spreadsheet-errors-as-text.csv": [2, 3],
+        "last-empty-cells-left-out.csv": [3], "text-of-a-formula-saved-as-zero.xls": [2],
     ]
 
     @Test func everySampleIsImportedOrHasAFault() throws {
@@ -64,7 +65,7 @@ struct InferredFile {
             do {
                 let file = try InferredFile(try InputFile(path: Self.samples + "/" + name))
                 if !file.proposal.rejected.isEmpty { rejected[name] = file.proposal.rejected.flatMap(\.lines) }
-                #expect(!file.records.isEmpty || name == "spreadsheet-errors-as-text.csv", "\(name)")
+                #expect(!file.records.isEmpty || Self.rejected[name]?.first == 2, "\(name)")
             } catch is FileRefusal { refused.insert(name) }
         }
         #expect(refused == Self.refused)

@@ -57,12 +57,17 @@ import Testing
     }
 
     @Test(arguments: [
-        (",Dân số,\nXã,Nam,Nữ", "line 1 may name groups"), ("Xã,Rừng,Lúa\nCommune,Forest,Rice", "line 2 has words"),
-        ("Xã,Rừng,Lúa\n,,\n,ha,tấn", "line 3 has words"),
+        (",Dân số,\nXã,Nam,Nữ", "line 1 may name groups"),
         (",Dân số,\nĐơn vị: người\nXã,Nam,Nữ", "line 1 may name groups"),
     ])
     func aRowThatMayBelongToTheHeaderIsNamed(_ header: String, _ expected: String) throws {
         #expect(try InferredFile.of(header + "\nXã An,15,7\nXã Ba,16,9\n").warned.hasPrefix(expected))
+    }
+
+    @Test(arguments: [("Commune,Forest,Rice", 2), (",,\n,ha,tấn", 3), ("Xã Cả,ít,ít", 2)])
+    func aRowWithWordsAboveNumbersIsRefused(_ rows: String, _ line: Int) {
+        let text = "Xã,Rừng,Lúa\n\(rows)\nXã An,15,7\nXã Ba,16,9\n"
+        #expect(#expect(throws: FileRefusal.self) { try InferredFile.of(text) }?.line == line)
     }
 
     private static let grouped = "Phố Nam|Phố Nữ|Quê Nam|Quê Nữ"
@@ -100,7 +105,7 @@ import Testing
         #expect(file.storedKeys.map { $0.prefix(2) } == Array(repeating: "Xã", count: records))
     }
 
-    @Test(arguments: ["Xã Cả,chưa có,chưa có", "Xã Cả,..,..", "Miền núi,,", "Xã Cả,ít,ít"], ["Xã", ""])
+    @Test(arguments: ["Xã Cả,chưa có,chưa có", "Xã Cả,..,..", "Miền núi,,"], ["Xã", ""])
     func aFirstRecordWithoutNumbersIsNoPartOfTheHeader(_ row: String, _ title: String) throws {
         #expect(try InferredFile.of("\(title),Rừng,Lúa\n\(row)\nXã An,15,7\nXã Ba,16,9\n").records.count == 3)
     }

@@ -20,7 +20,7 @@ import Testing
     }
 
     private static func reject(_ line: Int) -> Reject { Reject(line: line, rule: .cells, message: "m") }
-    private static func list(_ lines: Int...) -> [UInt8] { RejectsFile.header + RejectsFile.lines(lines.map(reject)) }
+    private static func list(_ lines: Int...) -> [UInt8] { RejectsFile.header() + RejectsFile.lines(lines.map(reject)) }
 
     private func run(rejecting line: Int?, ends: Bool) throws {
         let files = ImportFiles(rejects: path, watch)

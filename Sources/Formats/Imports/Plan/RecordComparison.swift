@@ -118,7 +118,8 @@ struct RecordComparison: Sendable {
     private func differs(_ field: FieldID, _ new: Value, _ stored: Record?) -> Bool {
         let old = stored.map { value(of: field, in: $0) } ?? .null
         guard old != new else { return false }
-        return isExact && writable.contains(field) || old.afterSpreadsheet != new.afterSpreadsheet
+        if isExact, writable.contains(field) { return true }
+        return old.afterSpreadsheet != new.afterSpreadsheet && (versions.areOfCells || !new.unroundedTimes.contains(old))
     }
 
     /// Why the writer must not even be offered to write a row that seems to conflict.

@@ -19,6 +19,8 @@ struct CellReader {
 
         static func expected(_ what: String) -> Failure { Failure(.schema(.wrongKind), "expected \(what)") }
         static let spreadsheet = Failure(.spreadsheetError, "a spreadsheet could not compute the value")
+        static let doubtfulZero = Failure(
+            .spreadsheetError, "a formula gives 0, and in .xls LibreOffice may save a text as zero: save it as .xlsx")
         static let shortened = Failure(
             .spreadsheetError,
             "a spreadsheet has dropped digits, as in 1.2E+11: format the column as a number and save the file again")
@@ -29,6 +31,7 @@ struct CellReader {
     func value(
         _ kind: FileCell.Kind, _ text: UnsafeRawBufferPointer, for field: FieldDefinition, in column: Reading.Column
     ) throws(Failure) -> Value {
+        if reading.isTyped { return try typed(kind, text, field, column) }
         guard let text = reading.unlessWithheld(kind, text) else { throw .withheld }
         switch kind {
         case .missing, .null: return .null
@@ -46,7 +49,7 @@ struct CellReader {
         case .date: return try date(text, field)
         case .list where field.kind == .list: return .list(try elements(json: text))
         case .bool, .list, .other: throw .expected(Self.described(field.kind))
-        case .error: throw .spreadsheet
+        case .error: throw text.elementsEqual(Words.doubtfulZero.utf8) ? .doubtfulZero : .spreadsheet
         case .text, .quoted, .string: break
         }
         if reading.isExact {
@@ -212,7 +215,7 @@ struct CellReader {
     }
 
     /// Parses the usual case: a few digits, perhaps after a minus.
-    private static func wholeNumber(_ text: UnsafeRawBufferPointer) -> Int64? {
+    static func wholeNumber(_ text: UnsafeRawBufferPointer) -> Int64? {
         var cursor = TextCursor(text)
         let isNegative = cursor.take(UInt8(ascii: "-"))
         let digits = cursor.digits()
@@ -255,7 +258,7 @@ struct CellReader {
     }
 
     /// - Parameter number: as JSON writes it.
-    private func value(ofNumber number: String, _ field: FieldDefinition) throws(Failure) -> Value {
+    func value(ofNumber number: String, _ field: FieldDefinition) throws(Failure) -> Value {
         // What counts is the number and not its form: 5e7 is a whole one, and so is 12.0.
         let text = field.kind == .double ? number : JSONNumber.plain(number) ?? number
         do throws(ValueTextError) {
@@ -265,7 +268,7 @@ struct CellReader {
 
     // MARK: Days and times
 
-    private func moment(
+    func moment(
         _ text: UnsafeRawBufferPointer, _ kind: ValueKind, _ column: Reading.Column
     ) throws(Failure) -> Value {
         guard let moment = MomentText(text) else { throw .expected(Self.expectedDay(text, kind)) }
@@ -308,7 +311,7 @@ struct CellReader {
     // MARK: Exactly this text
 
     /// Parses a value in the form that `kho export` writes.
-    private func exact(
+    func exact(
         _ kind: FileCell.Kind, _ text: UnsafeRawBufferPointer, _ field: FieldDefinition
     ) throws(Failure) -> Value {
         guard !text.isEmpty || kind != .text else { return .null }
@@ -327,7 +330,7 @@ struct CellReader {
         }
     }
 
-    private func elements(json text: UnsafeRawBufferPointer) throws(Failure) -> [String] {
+    func elements(json text: UnsafeRawBufferPointer) throws(Failure) -> [String] {
         var reader = JSONReader(Array(text), file: "")
         guard let values = try? reader.whole().array else { throw .expected("a list of texts") }
         var elements: [String] = []
@@ -343,7 +346,7 @@ struct CellReader {
         return elements
     }
 
-    private static func described(_ kind: ValueKind) -> String {
+    static func described(_ kind: ValueKind) -> String {
         switch kind {
         case .bool: "true or false"
         case .int64: "a whole number"

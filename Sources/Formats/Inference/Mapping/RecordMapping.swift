@@ -92,7 +92,7 @@ package struct RecordMapping: Sendable {
         guard !reading.isJSON, row.cells.count != width else { return nil }
         let isLonger = row.cells.count > width
         let restIsEmpty = isLonger && row.cells[width...].allSatisfy { $0.start == $0.end && $0.kind != .quoted }
-        guard reading.isExact || isLonger && !restIsEmpty || !isLonger && reading.refusesShortRows else { return nil }
+        guard reading.isExact || isLonger && !restIsEmpty || row.cells.count < reading.widthMin else { return nil }
         return Reject(
             line: row.line, rule: .cells, message: "the line has \(row.cells.count) cells, but the header has \(width)")
     }

@@ -1,6 +1,6 @@
 import Records
 
-/// Why a line is rejected. It names no value: a file of rejects may be handed on.
+/// Why a line is rejected. It names no value but the key of a query's row: a file of rejects may be handed on.
 package struct Reject: Sendable, Equatable {
     package var line: Int
     /// The column's or member's name; nil where it concerns the record as a whole.
@@ -8,6 +8,8 @@ package struct Reject: Sendable, Equatable {
     package var rule: Rule
     /// One of a few sentences, so that rejects can be counted by them.
     package var message: String
+    /// Nil for a line of a file, and for a row without a readable key.
+    package var key: String?
 
     package init(line: Int, column: String? = nil, rule: Rule, message: String) {
         self.line = line

@@ -48,7 +48,7 @@ extension DatasetInference {
             proposal.options.nulls += choice.nulls.filter { !options.nulls.contains($0) }.map { "\(name)=\($0)" }
                 .filter { !options.nulls.contains($0) }
         }
-        try setLengths(&proposal.fields)
+        try proposal.setLengths { names.firstIndex(of: $0).map { profile.columns[$0].bytesMax } ?? 0 }
         if !isGiven { proposal.remarks[proposal.keyName, default: []].insert(contentsOf: keyRemarks(key), at: 0) }
         let counters: String = key.filter(profile.countsRows).map { names[$0] }.joined(separator: ",")
         if !counters.isEmpty {
@@ -58,25 +58,6 @@ extension DatasetInference {
         proposal.classify(by: profile.subject, names: names, key: key)
         describe(in: &proposal, kept: kept)
         return proposal
-    }
-
-    /// Sets lengths that let long texts grow. Short texts get less than the default if a record would be too large
-    /// otherwise.
-    private func setLengths(_ fields: inout [FieldDefinition]) throws(FileRefusal) {
-        for (growth, least) in [(8, Limits.fieldBytes), (5, 256), (4, 16)] {
-            for index in fields.indices where fields[index].kind.fixedBytes == nil {
-                let longest = names.firstIndex(of: fields[index].name).map { profile.columns[$0].bytesMax } ?? 0
-                // An element of a list is stored with its length.
-                let needed = fields[index].kind == .list ? longest * 2 + 4 : longest
-                let most = needed <= least ? least : (needed * growth / 4 + 255) / 256 * 256
-                fields[index].maxBytes = most == Limits.fieldBytes ? nil : most
-            }
-            if Schema(version: 0, fields: fields).recordBytesMax <= Limits.recordBytes { return }
-        }
-        let longest = fields.max { $0.contentBytesMax < $1.contentBytesMax }?.name ?? ""
-        throw FileRefusal(
-            "the longest values together exceed the \(ByteSize.text(Limits.recordBytes)) of a record",
-            remedy: "\(option: "ignore", longest) leaves the column out")
     }
 
     private func keyRemarks(_ key: [Int]) -> [DatasetProposal.Remark] {

@@ -19,12 +19,14 @@ struct DatasetInference {
     private(set) var unnamed: Set<Int> = []
     private(set) var ignored: [Int] = []
     private var givenKey: [Int] = []
+    private var shortCodes: [(name: String, line: Int)] = []
 
     private static let linesMax = 10
     private static let causesMax = 20
 
     init(_ file: InputFile, _ given: ReadingHints) throws(FileRefusal) {
         var found: FoundTable = try FoundTable(file, given)
+        if let refusal = found.refusal { throw refusal }
         profile = try TableProfile(found)
         if profile.lacksCodes {
             found.addOwnCodes()
@@ -61,7 +63,7 @@ struct DatasetInference {
         ignored.removeAll(where: givenKey.contains)
     }
 
-    /// Each round adds rows or makes a column a text, so the rounds come to an end.
+    /// Each round adds rows, notes short codes or makes a column a text, so the rounds come to an end.
     mutating func run() throws(FileRefusal) -> DatasetProposal {
         var confirmed: DatasetProposal?
         var key = givenKey
@@ -74,6 +76,10 @@ struct DatasetInference {
             }
             var proposal = try proposal(key: key, isGiven: !givenKey.isEmpty)
             proposal.warnings += table.warnings + keyWarnings
+            proposal.shortCodes = shortCodes.map(\.name)
+            proposal.warnings += shortCodes.map {
+                "the import will ask for --digits: the code of \($0.name) in line \($0.line) may have lost leading zeros"
+            }
             let lost = try fit(&proposal, key: key)
             guard lost.isEmpty else {
                 unnamed.formUnion(lost)
@@ -91,6 +97,7 @@ struct DatasetInference {
             confirmed = nil
             let records: [Int]
             do throws(FileRefusal) { records = try confirm(&proposal) } catch {
+                if noteShortCodes(of: error) { continue }
                 guard makeTexts(error.column.map(columns(called:)) ?? [], in: proposal) else { throw error }
                 continue
             }
@@ -107,6 +114,16 @@ struct DatasetInference {
         }
     }
 
+    /// Notes a column for which an import asks whether zeros are lost. Returns false if the refusal has another cause.
+    private mutating func noteShortCodes(of refusal: FileRefusal) -> Bool {
+        guard refusal.remedy?.options.first?.name == "digits",
+            let name = refusal.column.flatMap({ columns(called: $0).first }).map({ names[$0] }),
+            !shortCodes.contains(where: { $0.name == name })
+        else { return false }
+        shortCodes.append((name, refusal.line))
+        return true
+    }
+
     /// Makes the columns texts. Returns false if none of them can still become one.
     private mutating func makeTexts(_ indices: [Int], in proposal: DatasetProposal) -> Bool {
         let open = indices.filter { index in
@@ -119,7 +136,7 @@ struct DatasetInference {
 
     /// Reads the file as an import does. Returns the lines of the rows that were kept aside and are records.
     private func confirm(_ proposal: inout DatasetProposal) throws(FileRefusal) -> [Int] {
-        let file = try SurveyedFile(table.layout.file, names: proposal.names, proposal.options)
+        let file = try SurveyedFile(table.layout.file, names: proposal.names, proposal.optionsKeepingCodes)
         proposal.doubts = file.doubts.map(\.commandLine)
         let records = try file.records(requiresAll: true)
         var doubted: [Int] = []
@@ -132,7 +149,7 @@ struct DatasetInference {
         return doubted
     }
 
-    private static func add(_ reject: Reject, to causes: inout [DatasetProposal.Rejected]) {
+    static func add(_ reject: Reject, to causes: inout [DatasetProposal.Rejected]) {
         // The message of a repeated key names another line each time.
         let isAlike = reject.rule == .duplicateKey || causes.count >= causesMax
         let known = causes.firstIndex {

@@ -42,6 +42,8 @@ package struct DatasetProposal {
     package var doubts: [String] = []
     /// The options that the import needs, with those that were given.
     package var options = ReadingHints()
+    /// The columns whose codes may have lost zeros. Only a person can add their `--digits` to the options.
+    var shortCodes: [String] = []
     /// How many records the import writes.
     package var records = 0
     package var rejected: [Rejected] = []
@@ -58,8 +60,36 @@ package struct DatasetProposal {
         removeValues(of: inference.profile.subject)
     }
 
+    /// The options with which an import takes the short codes as they are.
+    package var optionsKeepingCodes: ReadingHints {
+        var options = options
+        for name in shortCodes { options.digits.columns[name] = 1 }
+        return options
+    }
+
     package var names: ColumnNames {
         ColumnNames(schema: Schema(version: 1, fields: fields), keyName: keyName, keyTitle: keyTitle)
+    }
+
+    /// Sets lengths that let long texts grow. Short texts get less than the default if a record would be too large
+    /// otherwise.
+    ///
+    /// - Parameter bytesMax: of the values in a field, by its name.
+    mutating func setLengths(_ bytesMax: (String) -> Int) throws(FileRefusal) {
+        for (growth, least) in [(8, Limits.fieldBytes), (5, 256), (4, 16)] {
+            for index in fields.indices where fields[index].kind.fixedBytes == nil {
+                let longest = bytesMax(fields[index].name)
+                // An element of a list is stored with its length.
+                let needed = fields[index].kind == .list ? longest * 2 + 4 : longest
+                let most = needed <= least ? least : (needed * growth / 4 + 255) / 256 * 256
+                fields[index].maxBytes = most == Limits.fieldBytes ? nil : most
+            }
+            if Schema(version: 0, fields: fields).recordBytesMax <= Limits.recordBytes { return }
+        }
+        let longest = fields.max { $0.contentBytesMax < $1.contentBytesMax }?.name ?? ""
+        throw FileRefusal(
+            "the longest values together exceed the \(ByteSize.text(Limits.recordBytes)) of a record",
+            remedy: "\(option: "ignore", longest) leaves the column out")
     }
 
     /// A dataset's code and name for a file: `ds-nha-thuoc` and `DS nhà thuốc` for `lists/DS nhà thuốc.xlsx`.
@@ -86,12 +116,12 @@ extension ReadingHints {
                 add(name, "\(column)=\(text(value))")
             }
         }
-        let separators: [UInt8: String] = [0x2C: "comma", 0x3B: "semicolon", 0x7C: "bar", 0x09: "tab"]
+        let separators: [Unicode.Scalar: String] = [",": "comma", ";": "semicolon", "|": "bar", "\t": "tab"]
         add("key-from", keyColumns.isEmpty ? nil : keyColumns.joined(separator: ","))
         add("format", format?.rawValue)
         add("encoding", encoding?.rawValue)
         add("sheet", sheet)
-        add("separator", separator.flatMap { separators[$0] })
+        add("separator", separator.map { separators[$0] ?? String($0) })
         add("header", header.map(String.init))
         add("columns", columns?.joined(separator: ","))
         for name in ignored { add("ignore", name) }

@@ -17,6 +17,8 @@ struct FoundTable {
     private(set) var otherSheets: [String] = []
     /// What the layout leaves out by a guess.
     private(set) var warnings: [String] = []
+    /// Why no dataset is proposed for it.
+    private(set) var refusal: FileRefusal?
 
     init(_ file: InputFile, _ options: ReadingHints) throws(FileRefusal) {
         let search = LayoutSearch(file: file, names: Self.names(of: []), options: options)
@@ -60,6 +62,7 @@ struct FoundTable {
             found = search.header
             doubtfulLine = found.flatMap(search.lineLikeARecord)
             warnings = found.map(search.warnings) ?? []
+            refusal = found.flatMap(search.refusalOfLowerTitles)
         }
         guard let found else { return }
         if !found.rows.isEmpty { header = rows[found.rows.lowerBound].line...rows[found.rows.upperBound - 1].line }
@@ -82,8 +85,9 @@ struct FoundTable {
     /// Finds the table with the separator that gives the most lines one number of cells. Values have commas more often
     /// than the others.
     private static func table(_ search: LayoutSearch, _ form: TextForm) throws(FileRefusal) -> FoundTable {
-        var best: (separator: UInt8, rows: [FileRow], score: Int)?
+        var best: (separator: Unicode.Scalar, rows: [FileRow], score: Int)?
         var refusal: FileRefusal?
+        try search.refuseOtherSeparator(form)
         for separator in search.options.separator.map({ [$0] }) ?? LayoutSearch.separators {
             var rows: [FileRow] = []
             do throws(FileRefusal) {
@@ -106,7 +110,7 @@ struct FoundTable {
                 && (wide.count < 2 || table[0].cells.count == 1)
                 && wide.count { $0.cells.contains { $0.kind == .quoted } } < 2
             let score = isList ? 0 : lines.values.max() ?? 0
-            let winsTie = score > 0 && best?.separator == UInt8(ascii: ",")
+            let winsTie = score > 0 && best?.separator == ","
             if best.map({ score > $0.score || winsTie && score == $0.score }) ?? true {
                 best = (separator, rows, score)
             }

@@ -16,6 +16,11 @@ struct KindChoice {
     /// What a person should check.
     private(set) var remarks: [DatasetProposal.Remark] = []
 
+    static let rejectedRemark: String = "Text, because an import would reject some values otherwise."
+    static let roundedRemark: String = "A timestamp drops what is below a millisecond."
+    static let zoneRemark: String =
+        "Read as times of Vietnam. If they are UTC, as those of SQLite are, import with --zone Z."
+
     private let column: ColumnProfile
     private let name: String
     private let title: ColumnTitle
@@ -45,7 +50,7 @@ struct KindChoice {
         } else if column.typed > 0 {
             chooseTyped(isCode: isCode)
         } else if isText {
-            remark("Text, because an import would reject some values otherwise.")
+            remark(Self.rejectedRemark)
         } else {
             choose(isCode: isCode, isGivenList: options.lists.columns[name] != nil)
         }
@@ -53,9 +58,9 @@ struct KindChoice {
             if kind == .string, isCode || column.numbers.hasLeadingZeros || column.hasLongCodes { remarkOnZeros() }
             if kind == .int64 { remarkOnCodes() }
         }
-        if kind == .timestamp, column.moments.isRounded { remark("A timestamp drops what is below a millisecond.") }
+        if kind == .timestamp, column.moments.isRounded { remark(Self.roundedRemark) }
         if kind == .timestamp, column.moments.lacksZone, column.typed == 0, options.zone == nil {
-            remark("Read as times of Vietnam. If they are UTC, as those of SQLite are, import with --zone Z.", [])
+            remark(Self.zoneRemark, [])
         }
         guard kind != .string, !column.placeholders.isEmpty else { return }
         nulls = column.placeholders

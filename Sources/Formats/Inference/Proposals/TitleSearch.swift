@@ -112,18 +112,26 @@ struct TitleSearch {
     /// The guesses about the header and the rows next to it that a person should check.
     func warnings(on header: Header) -> [String] {
         var warnings: [String] = [lostRecordWarning(header)].compactMap { $0 }
-        guard let first = header.rows.first, let last = header.rows.last else { return warnings }
+        guard let first = header.rows.first else { return warnings }
         // A caption may stand between the groups and their columns.
         if let upper = (0..<first).last(where: { mayHaveGroups($0) || texts[$0].count { !$0.isEmpty } != 1 }),
             rows[upper].line + first - upper == rows[first].line, mayHaveGroups(upper)
         {
             warnings.append("line \(rows[upper].line) may name groups of columns, but is no part of their titles")
         }
-        if let next = rows[(last + 1)...].firstIndex(where: \.hasContent), hasWordsAboveNumbers(next) {
-            warnings.append(
-                "line \(rows[next].line) has words above numbers; if it is no record, move them into the header")
-        }
         return warnings
+    }
+
+    /// Nil unless the row below the header may have titles as well as be a record. As a record, it would make texts of
+    /// all columns of numbers.
+    func refusalOfLowerTitles(below header: Header) -> FileRefusal? {
+        guard let first = header.rows.first, let next = rows[header.rows.upperBound...].firstIndex(where: \.hasContent),
+            hasWordsAboveNumbers(next)
+        else { return nil }
+        return FileRefusal(
+            "this row has words above numbers, and may be a part of the header", line: rows[next].line,
+            remedy: "move its words into the header, or \(option: "header", String(rows[first].line)) if it is a record"
+        )
     }
 
     /// Whether the row has only short texts, which are not all in its first column as a caption would be.
@@ -140,6 +148,7 @@ struct TitleSearch {
         let below: [Int] = Array(full.filter { $0 > index }.prefix(Self.judgedRowsMax))
         let columns: [Int] = (0..<width).filter { column in below.allSatisfy { CellShape(text($0, column)).isFigure } }
         return below.count > 1 && columns.last ?? 0 > 0 && columns.allSatisfy { CellShape(text(index, $0)) == .text }
+            && columns.contains { text(index, $0).contains(where: \.isLetter) }
     }
 
     /// Says that a row which is not imported may be a record; nil if there is no such doubt.
@@ -179,12 +188,29 @@ struct TitleSearch {
         while let last = (isCaption(end, inHeaderAt: index) ? [end + 1, end] : [end]).first(where: take) {
             end = last + 1
         }
+        let typed = (end..<min(rows.count, index + Self.judgedRowsMax)).prefix(while: continuesTitles).count
+        if typed > 0, texts[index].count(where: { !$0.isEmpty }) > 1, !hasValues(index) {
+            return Header(rows: index..<end + typed, titles: HeaderRows.titles(of: Array(texts[index..<end + typed])))
+        }
         // A row that numbers the columns shows where the header ends.
         let next = (index..<min(rows.count, index + Self.judgedRowsMax)).first { !mayHaveTitles($0) }
         if let next, next > end, numbersColumns(next), texts[index].count(where: { !$0.isEmpty }) > 1 {
             return Header(rows: index..<next, titles: HeaderRows.titles(of: Array(texts[index..<next])))
         }
         return Header(rows: index..<end, titles: header.titles)
+    }
+
+    /// Whether the row lacks the first cell of the records below it, and has only words and years above their figures.
+    /// Titles that are typed over several rows go on like this.
+    private func continuesTitles(_ index: Int) -> Bool {
+        guard text(index, 0).isEmpty, !numbersColumns(index) else { return false }
+        let records: [Int] = Array(full.filter { $0 > index && !text($0, 0).isEmpty }.prefix(Self.judgedRowsMax))
+        guard records.count > 1, records[0] < index + Self.judgedRowsMax,
+            !texts[index].contains(where: { CellShape($0) == .figure })
+        else { return false }
+        return (1..<max(1, width)).count { column in
+            CellShape(text(index, column)) != .blank && records.allSatisfy { CellShape(text($0, column)) == .figure }
+        } > 1
     }
 
     /// Whether the row has only words, and is no caption.

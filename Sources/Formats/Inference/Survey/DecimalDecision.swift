@@ -84,8 +84,8 @@ struct DecimalDecision {
         let separator = survey.layout.separator
         guard field.takesThreePlaces else {
             if others == sign.other { return others }
-            let isUsual = sign == .point || field.kind == .int64 || separator != UInt8(ascii: ";")
-            guard others == nil, separator != UInt8(ascii: ","), numbers.looksGrouped, isUsual else { return nil }
+            let isUsual = sign == .point || field.kind == .int64 || separator != ";"
+            guard others == nil, separator != ",", numbers.looksGrouped, isUsual else { return nil }
             return thousands(sign)
         }
         let hasAllPlaces = numbers.looksFractional(field)
@@ -99,11 +99,11 @@ struct DecimalDecision {
         if let others {
             // Groups in another column do not say that the file has no fractions with their sign.
             let hasFractions = survey.columns.indices.contains { self.numbers($0).hasOtherPlaces }
-            let isUsual = sign == .point || separator != UInt8(ascii: ";")
+            let isUsual = sign == .point || separator != ";"
             return (hasFractions || looksGrouped) && isUsual ? others : nil
         }
         if survey.layout.isJSON { return sign == .point && hasAllPlaces ? .point : nil }
-        if separator != UInt8(ascii: ",") { return sign == .point && looksGrouped ? thousands(sign) : nil }
+        if separator != "," { return sign == .point && looksGrouped ? thousands(sign) : nil }
         guard hasAllPlaces else { return nil }
         say("decimal \(sign.rawValue) (\(option: "decimal"))")
         return sign

@@ -5,7 +5,7 @@ import Tabular
 /// Where a file has its records, and what its columns are called.
 package struct FileLayout {
     enum Rows {
-        case csv(TextForm, separator: UInt8)
+        case csv(TextForm, separator: Unicode.Scalar)
         case json(TextForm, JSONRows.Layout, ColumnNames)
         case sheet(Workbook, Int)
     }
@@ -63,7 +63,7 @@ package struct FileLayout {
     }
 
     /// The character between cells; nil unless the file is CSV.
-    var separator: UInt8? { if case let .csv(_, separator) = rows { separator } else { nil } }
+    var separator: Unicode.Scalar? { if case let .csv(_, separator) = rows { separator } else { nil } }
 
     /// The file's encoding; nil for a workbook, whose XML declares it.
     var encoding: TextEncoding? {
@@ -81,7 +81,7 @@ struct LayoutSearch {
     let options: ReadingHints
 
     private static let startBytes = 1 << 18
-    static let separators = [UInt8(ascii: ","), UInt8(ascii: ";"), 0x09, UInt8(ascii: "|")]
+    static let separators: [Unicode.Scalar] = [",", ";", "\t", "|"]
 
     /// The form of the file's text, its beginning in UTF-8, and its format; nil for a workbook.
     func start() throws(FileRefusal) -> (form: TextForm, text: [UInt8], format: FileFormat)? {
@@ -149,6 +149,7 @@ struct LayoutSearch {
             best = (table.layout, header)
         }
         // With the wrong separator a row is one cell, which may still look like the key's name.
+        if best?.header.named ?? 0 < 2, given.allSatisfy({ $0.fitting == 0 }) { try refuseOtherSeparator(form) }
         if let refusal, best.map({ $0.header.columns.count == 1 }) ?? seen.isEmpty { throw refusal }
         // Otherwise headings that are not UTF-8 would be refused as unknown, with the advice to ignore their columns.
         if best?.header.columns.contains(where: { $0.name.unicodeScalars.contains("\u{FFFD}") }) == true {
@@ -304,7 +305,7 @@ extension FileLayout {
     /// Whether it may be the CSV that an export writes for programs, which escapes only texts that could run.
     func mayBePlainExport(_ names: ColumnNames) -> Bool {
         guard case let .csv(form, separator) = rows else { return false }
-        return separator == UInt8(ascii: ",") && form.start == 0 && hasExactNames(names)
+        return separator == "," && form.start == 0 && hasExactNames(names)
     }
 
     func hasExactNames(_ names: ColumnNames) -> Bool {

@@ -49,6 +49,8 @@ package struct Reading: Equatable, Sendable {
     var normalises = false
     /// Rows are objects, which may leave members out.
     var isJSON = false
+    /// The rows are those of a `TypedTable`. Like objects, they have no header or total among them.
+    var isTyped: Bool = false
     /// Every cell is quoted, so quotation marks mean nothing, and `""` is null.
     var hasIdleQuotes = false
     /// Ordinary cells are quoted too, so quotation marks say nothing about a number's notation.
@@ -57,8 +59,8 @@ package struct Reading: Equatable, Sendable {
     var dropsApostrophes = false
     /// Nor is one before a text that could run, which an export for programs escapes.
     var dropsEscapes: Bool = false
-    /// Rows with fewer cells than the header cannot be told from those in which a separator appears in a text.
-    var refusesShortRows = false
+    /// A row with fewer cells is rejected.
+    var widthMin: Int = 0
     /// The line of the row that sums up the others; 0 for none.
     var totalLine = 0
     /// The time zone, in minutes east of UTC.
@@ -82,12 +84,12 @@ package struct Reading: Equatable, Sendable {
     }
 }
 
-enum ReadingDefaults {
+package enum ReadingDefaults {
     /// The zone of Vietnam, in minutes east of UTC.
-    static let zone: Int = Int(LocalDay.zoneMilliseconds / 60_000)
+    package static let zone: Int = Int(LocalDay.zoneMilliseconds / 60_000)
 
     /// The zone as text, such as `+07:00`.
-    static func text(zone: Int) -> String {
+    package static func text(zone: Int) -> String {
         func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
         return (zone < 0 ? "-" : "+") + two(abs(zone) / 60) + ":" + two(abs(zone) % 60)
     }

@@ -22,7 +22,7 @@ struct ReadingDecision {
         reading.isJSON = survey.layout.isJSON
         reading.quotesNumbers = survey.hasIdleNumberQuotes
         reading.hasIdleQuotes = survey.quotesOrdinaryCells && !survey.hasEmptyCells
-        reading.refusesShortRows = survey.longLine > 0 || survey.isCut
+        reading.widthMin = survey.widthMin
         reading.totalLine = survey.totalLine
         reading.dropsApostrophes = survey.layout.dropsApostrophes(survey.names)
         reading.dropsEscapes = survey.layout.dropsEscapes
@@ -126,9 +126,9 @@ struct ReadingDecision {
             assumptions.append("the header above line \(String(survey.layout.firstLine)) (\(option: "header"))")
         }
         switch survey.layout.separator {
-        case UInt8(ascii: ";")?: assumptions.append("semicolons")
-        case 0x09?: assumptions.append("tabs")
-        case UInt8(ascii: "|")?: assumptions.append("bars")
+        case ";": assumptions.append("semicolons")
+        case "\t": assumptions.append("tabs")
+        case "|": assumptions.append("bars")
         default: break
         }
         if let encoding = survey.layout.encoding, encoding != .utf8 { assumptions.append("\(encoding.rawValue)") }
@@ -191,7 +191,7 @@ struct ReadingDecision {
                     "a program has made numbers of the codes, as in 7687.0", column: name, line: texts.fractionLine,
                     remedy: "save the column as text in the program that it comes from")
             }
-            if texts.shortLine > 0 { try ZeroCheck(column, in: survey)?.check(shortLine: texts.shortLine) }
+            try ZeroCheck(column, in: survey)?.check(shortLine: texts.shortLine)
         }
     }
 

@@ -17,7 +17,7 @@ extension ReadingHints {
         add("normalise", normalises ? true : nil)
         add("format", format.map { .string($0.rawValue) })
         add("encoding", encoding.map { .string($0.rawValue) })
-        add("separator", separator.map { .int(Int64($0)) })
+        add("separator", separator.map { .int(Int64($0.value)) })
         add("header", header.map { .int(Int64($0)) })
         add("columns", columns.map { .array($0.map { .string($0) }) })
         add("ignore", texts(ignored))
@@ -46,7 +46,7 @@ extension ReadingHints {
         normalises = document["normalise"]?.bool ?? false
         format = document["format"]?.string.flatMap(FileFormat.init)
         encoding = document["encoding"]?.string.flatMap(TextEncoding.init)
-        separator = document["separator"]?.int.map { UInt8(clamping: $0) }
+        separator = document["separator"]?.int.flatMap { Unicode.Scalar(UInt32(clamping: $0)) }
         header = document["header"]?.int.map { Int(clamping: $0) }
         columns = texts("columns")
         ignored = texts("ignore") ?? []

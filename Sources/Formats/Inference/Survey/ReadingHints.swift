@@ -31,7 +31,7 @@ package struct ReadingHints: Equatable, Sendable {
     package var normalises = false
     package var format: FileFormat?
     package var encoding: TextEncoding?
-    package var separator: UInt8?
+    package var separator: Unicode.Scalar?
     /// The header's line, from 1.
     package var header: Int?
     /// What the columns are, in their order; one without a name is left out.

@@ -12,7 +12,7 @@ extension Survey {
         for row in odd.prefix(Self.oddRowsSaidMax) {
             doubts.append("line \(String(row.line)) as a record although it looks like a total or a heading")
         }
-        if shortLine > 0, longLine == 0, !isCut {
+        if let shortLine {
             doubts.append("null for the missing cells of lines that are too short (first in line \(String(shortLine)))")
         }
         if swallowingLine > 0, !isOwn {
@@ -67,7 +67,7 @@ extension Survey {
 extension FileRow {
     /// The lines of a row of CSV, each as its cells, if each would be a whole row without the quotation marks. Two
     /// stray marks, such as those for inches, make one cell of all that is between them.
-    func swallowedLines(separator: UInt8) -> [[ArraySlice<UInt8>]]? {
+    func swallowedLines(separator: Unicode.Scalar) -> [[ArraySlice<UInt8>]]? {
         func isLineEnd(_ byte: UInt8) -> Bool { byte == 0x0A || byte == 0x0D }
         var lines: [[ArraySlice<UInt8>]] = [[]]
         for cell in cells {
@@ -78,7 +78,7 @@ extension FileRow {
             }
             for (index, line) in text.split(whereSeparator: isLineEnd).enumerated() {
                 if index > 0 { lines.append([]) }
-                lines[lines.count - 1] += line.split(separator: separator, omittingEmptySubsequences: false)
+                lines[lines.count - 1] += line.split(separator: separator.utf8, omittingEmptySubsequences: false)
             }
         }
         return cells.count > 1 && lines.count > 1 && lines.allSatisfy { $0.count == cells.count } ? lines : nil

@@ -27,11 +27,8 @@ struct Survey {
     private(set) var longLine = 0
     /// The last row, if it looks like the sum of the others; 0 for none.
     private(set) var totalLine = 0
-    /// Rows with fewer cells than the header, and whether the last one is such a row without a line end: then the file
-    /// may have been cut off.
-    private var shortRows = 0
-    private var endsShort = false
-    private(set) var isCut = false
+    /// The rows with fewer cells than the header, by that number: how many there are, and the line of the first.
+    private var shortRows: [Int: (count: Int, line: Int)] = [:]
     /// The number of hidden rows in a sheet. They are imported too.
     private(set) var hiddenRows = 0
     /// Rows that are no records, in their order. They count for nothing else.
@@ -39,8 +36,7 @@ struct Survey {
     /// How many rows have as many cells as the header, one more, two more, and so on.
     private var widths: [Int] = []
     private var lastRecordLine = 0
-    /// The first line of CSV that lacks the cell of a field, and the first with a cell whose lines look like records.
-    private(set) var shortLine = 0
+    /// The first line of CSV with a cell whose lines look like records.
     private(set) var swallowingLine = 0
     /// The member by which JSON says that its list has further pages.
     private(set) var pageMember: String?
@@ -90,7 +86,7 @@ struct Survey {
         whole.doubted = doubted.filter { $0.kind != .numbering }[...]
         do { try whole.read() } catch { return }
         guard let order = whole.order, order.count == whole.rows, whole.hasOwnValues else { return }
-        guard layout.separator == nil || whole.shortRows == 0 else { return }
+        guard layout.separator == nil || whole.shortRows.isEmpty else { return }
         // Texts and numbers alone prove little. But an export is sorted, and a form has its totals and signatures last.
         let last = whole.verdicts.filter { $0.line >= lastRecordLine }.map(\.verdict).max() ?? .record
         let isExport =
@@ -135,7 +131,6 @@ struct Survey {
         if rows > 0, let key = layout.numberingKey, !key.isEmpty { keys.insert(Array(key.utf8)) }
         keys.sort()
         lastRecordLine = sorter?.lastRecordLine ?? lastLine
-        if let csv { isCut = rows > 1 && shortRows == 1 && endsShort && csv.endsWithoutLineEnd }
         if let json = reader as? JSONRows {
             (pageMember, otherList, droppedCodeLine) = (json.pageMember, json.otherList, json.droppedCodeLine)
         }
@@ -151,6 +146,27 @@ struct Survey {
             return .max
         }
         return columns.count + more
+    }
+
+    /// The fewest cells that a record may have: as many as half of the lines have. A shorter line is cut off, or has
+    /// lost a separator. Beside a line that is too long, no short one can be told from such a line.
+    var widthMin: Int {
+        guard longLine == 0 else { return columns.count }
+        guard layout.separator != nil else { return 0 }
+        var shorter = 0
+        return shortRows.keys.sorted().first { width in
+            shorter += shortRows[width]?.count ?? 0
+            return shorter * 2 > rows
+        } ?? columns.count
+    }
+
+    /// The first line of CSV that is taken although it lacks the cell of a field; nil if there is none.
+    var shortLine: Int? {
+        guard layout.separator != nil, let last = columns.lastIndex(where: { $0.column.target.field != nil }) else {
+            return nil
+        }
+        let fewest = widthMin
+        return shortRows.filter { $0.key >= fewest && $0.key <= last }.map(\.value.line).min()
     }
 
     private mutating func addColumns(_ names: [String]) {
@@ -203,11 +219,8 @@ struct Survey {
 
     private mutating func add(_ row: FileRow) {
         rows += 1
-        endsShort = row.cells.count < columns.count
-        if endsShort {
-            shortRows += 1
-            let lacksField = shortLine == 0 && columns[row.cells.count...].contains { $0.column.target.field != nil }
-            if lacksField, layout.separator != nil { shortLine = row.line }
+        if row.cells.count < columns.count {
+            shortRows[row.cells.count, default: (0, row.line)].count += 1
         } else {
             let more = row.cells.count - columns.count
             while widths.count <= more { widths.append(0) }
@@ -357,7 +370,7 @@ extension Survey {
     func hint(_ name: String) -> String { names.hint(name) }
 
     /// The decimal separator of a Kho export, which is a comma between semicolons.
-    var ownSign: DecimalSign { layout.separator == UInt8(ascii: ";") ? .comma : .point }
+    var ownSign: DecimalSign { layout.separator == ";" ? .comma : .point }
 
     /// Whether the file has the form of a Kho export: commas or semicolons, the names of the fields, and numbers,
     /// dates, times and truth values as that writes them, at least one of them no number.
@@ -367,7 +380,7 @@ extension Survey {
 
     /// Whether nothing in the header and the values of a table speaks against a Kho export.
     var hasOwnValues: Bool {
-        let isCSV = layout.separator == UInt8(ascii: ",") || layout.separator == UInt8(ascii: ";")
+        let isCSV = layout.separator == "," || layout.separator == ";"
         guard layout.skippedRows == 1, layout.isExportedSheet || isCSV && layout.hasExactNames(names) else {
             return false
         }

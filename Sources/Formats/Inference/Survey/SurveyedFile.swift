@@ -140,6 +140,8 @@ package final class FileRecords {
     /// The keys that are written with a line break or a tab. Each gets a space there, unless it is kept.
     package fileprivate(set) var wrappedKeys: [[UInt8]] = []
     fileprivate var versionIndex: Int?
+    /// Finds the key of a row by its line. Only the rows of a query have it, whose numbers tell nobody anything.
+    package internal(set) var keyOfRow: ((Int) -> String?)?
 
     /// Nil if the rows have no versions.
     package var versionColumn: VersionColumn? {
@@ -191,7 +193,7 @@ package final class FileRecords {
     private func advance() throws(FileRefusal) -> [Reject]? {
         while try reader.next(&row) {
             if let fault = row.fault { return [Reject(line: row.line, rule: .notJSON, message: fault)] }
-            guard mapping.reading.isExact || row.hasContent else { continue }
+            guard mapping.reading.isExact || mapping.reading.isTyped || row.hasContent else { continue }
             if let aside = asides.first, aside.line == row.line {
                 asides.removeFirst()
                 let column = mapping.names.keyName

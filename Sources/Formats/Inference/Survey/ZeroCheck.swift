@@ -23,28 +23,39 @@ struct ZeroCheck {
         given = survey.options.digits.value(column.column.name, name)
     }
 
-    /// Refuses codes that are shorter than the stored ones, unless they are official numbers of another valid length.
+    /// Refuses codes that are shorter than the stored ones, unless they are official numbers of another valid length,
+    /// and codes whose title or neighbours show that they have lost zeros.
+    ///
+    /// - Parameter shortLine: the first line with a code that is shorter than the stored ones; 0 for none.
     func check(shortLine: Int) throws(FileRefusal) {
+        guard given == nil else { return }
         let (title, length): (String, Int) = (column.column.name, column.codeDigits)
-        guard given == nil, !isOfficial || !zeros.areValid(below: length) else { return }
-        let isSafe: Bool = isOfficial ? zeros.digits == length : zeros.completeLine(below: length) == nil
-        throw FileRefusal(
-            "the codes have \(length) digits, and this one has fewer: a spreadsheet may have dropped zeros in front",
-            column: title, line: isOfficial ? zeros.line ?? shortLine : shortLine,
-            remedy: isSafe
-                ? "\(option: "digits", "\(title)=\(length)") adds the missing zeros"
-                : "add the missing zeros in the file; \(option: "digits", "\(title)=1") if none is missing")
+        func refusal(_ message: String, line: Int, digits: Int?) -> FileRefusal {
+            let keeping: OptionText = "\(option: "digits", "\(title)=1") if none is missing"
+            let adding: OptionText? = digits.map { "\(option: "digits", "\(title)=\($0)") adds the missing zeros" }
+            return FileRefusal(
+                message, column: title, line: line,
+                remedy: "\(options: [adding ?? "add the missing zeros in the file"]); \(options: [keeping])")
+        }
+        if shortLine > 0, !isOfficial || !zeros.areValid(below: length) {
+            let isSafe: Bool = isOfficial ? zeros.digits == length : zeros.completeLine(below: length) == nil
+            throw refusal(
+                "the codes have \(length) digits, and this one has fewer: a spreadsheet may have dropped zeros in front",
+                line: isOfficial ? zeros.line ?? shortLine : shortLine, digits: isSafe ? length : nil)
+        }
+        guard zeros.isLikely, let line = zeros.line else { return }
+        throw refusal(
+            "this code is too short: a spreadsheet may have dropped zeros in front", line: line, digits: zeros.digits)
     }
 
-    /// Zeros that are probably lost, or that the user's option adds to complete codes.
+    /// Zeros that the user's option adds to complete codes, or leaves out of official numbers.
     var doubt: OptionText? {
+        guard let given else { return nil }
         func place(_ line: Int) -> String { "in column \"\(column.column.name)\" (first in line \(line)" }
-        if let given, let line = zeros.completeLine(below: given) {
+        if let line = zeros.completeLine(below: given) {
             return "zeros added to codes that look complete \(place(line)))"
         }
-        guard zeros.isLikely, let line = zeros.line, given == nil || isOfficial && given != zeros.digits else {
-            return nil
-        }
+        guard zeros.isLikely, let line = zeros.line, isOfficial, given != zeros.digits else { return nil }
         let lost: String = "codes that may have lost leading zeros \(place(line))"
         guard let digits = zeros.digits else { return "\(lost); add them in the file)" }
         return "\(lost); \(option: "digits", "\(name)=\(digits)") adds them)"

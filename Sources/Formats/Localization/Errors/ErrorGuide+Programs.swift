@@ -76,6 +76,10 @@ extension ErrorGuide {
             causes: ["kho and the node are of releases that do not fit together.", "A node has a fault."],
             remedies: ["Compare `kho version` with the nodes' versions in `kho cluster status`."]),
         Entry(
+            8011, "the database of --source cannot be read",
+            causes: ["The database does not answer, refuses the login, or has failed the query. Nothing was written."],
+            remedies: ["Read the driver's words below the error. `isql NAME` tries a data source without Kho."]),
+        Entry(
             8099, "an internal error occurred in kho", causes: ["Kho has a bug."],
             remedies: ["Report the fault with the command line and the output of `kho version`."]),
     ]

@@ -1,4 +1,5 @@
 import Core
+import Records
 
 /// Why a file is not read, or not any further: the fault, its location and the remedy. It names no value of the file.
 package struct FileRefusal: Error, Equatable, Sendable {
@@ -12,6 +13,8 @@ package struct FileRefusal: Error, Equatable, Sendable {
     package var cause: FileError?
     /// A column that names no field, if that is the cause.
     package var unknownField: String?
+    /// The fields that would take the new columns of a query, if these are the cause.
+    package var newFields: [FieldDefinition] = []
     /// The dataset from which the workbook was exported, by name or else by code, if its restrictions are the cause.
     package var restrictedSource: String?
 

@@ -30,6 +30,9 @@ package struct RecordWriter: ~Copyable {
             }
     }
 
+    /// The values that a workbook has a mark for, since no cell can hold them.
+    package var tooLongCount: Int { if case let .workbook(records) = form { records.tooLongCount } else { 0 } }
+
     /// Appends what appears before the first record.
     package mutating func begin(into out: inout [UInt8]) throws(RecordWriterError) {
         switch form {

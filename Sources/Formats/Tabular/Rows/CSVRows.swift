@@ -6,7 +6,9 @@ import Core
 package final class CSVRows: RowReader {
     /// Refuses what RFC 4180 does not know.
     private let isStrict: Bool
+    /// The separator's first byte in UTF-8, and its others.
     private let separator: UInt8
+    private let separatorRest: [UInt8]
     private var source: TextBlocks
     private var buffer: [UInt8] = []
     private var position = 0
@@ -15,12 +17,11 @@ package final class CSVRows: RowReader {
     private var isEnded = false
     /// Whether the file begins with a byte order mark. It is known after the first row.
     package var hasByteOrderMark: Bool { source.hasMark }
-    /// The last row ended with the file, and not with its line.
-    package private(set) var endsWithoutLineEnd = false
 
-    package init(_ source: consuming TextBlocks, separator: UInt8 = UInt8(ascii: ","), isStrict: Bool = false) {
+    package init(_ source: consuming TextBlocks, separator: Unicode.Scalar = ",", isStrict: Bool = false) {
         self.source = source
-        self.separator = separator
+        self.separator = separator.utf8[0]
+        separatorRest = Array(separator.utf8.dropFirst())
         self.isStrict = isStrict
     }
 
@@ -28,13 +29,12 @@ package final class CSVRows: RowReader {
     package func next(_ row: inout FileRow) throws(FileRefusal) -> Bool {
         while true {
             row.reset(line: line)
-            var scan = Scan(separator: separator, isStrict: isStrict, isLast: isEnded)
+            var scan = Scan(separator: separator, rest: separatorRest, isStrict: isStrict, isLast: isEnded)
             let outcome = buffer.withUnsafeBytes { scan.row(in: $0, from: position, into: &row) }
             switch outcome {
             case let .row(end):
                 position = end
                 line += scan.lines
-                endsWithoutLineEnd = scan.lines == 0
                 if row.cells.count == 1, row.bytes.isEmpty, row.cells[0].kind == .text { continue }
                 return true
             case .end: return false
@@ -70,6 +70,7 @@ extension CSVRows {
     /// Finds the cells of one row.
     private struct Scan {
         let separator: UInt8
+        let rest: [UInt8]
         let isStrict: Bool
         /// Nothing comes after the buffer.
         let isLast: Bool
@@ -84,7 +85,7 @@ extension CSVRows {
                     return .refused("the row has more than \(InputLimits.cells) cells")
                 }
                 var begin = offset
-                if !isStrict { while begin < text.count, text[begin] == 0x20 { begin += 1 } }
+                if skipsBlanks { while begin < text.count, text[begin] == 0x20 { begin += 1 } }
                 let cellStart = row.bytes.count
                 if begin < text.count, text[begin] == 0x22 {
                     if let outcome = quotedCell(text, begin, &offset, &row) { return outcome }
@@ -99,7 +100,10 @@ extension CSVRows {
                 guard offset < text.count else { return isLast ? .row(end: offset) : .needsMore }
                 let byte = text[offset]
                 offset += 1
-                if byte == separator { continue }
+                if byte == separator {
+                    offset += rest.count
+                    continue
+                }
                 if byte == 0x0D {
                     guard offset < text.count || isLast else { return .needsMore }
                     if offset < text.count, text[offset] == 0x0A {
@@ -113,13 +117,20 @@ extension CSVRows {
             }
         }
 
+        private var skipsBlanks: Bool { !isStrict && separator != 0x20 }
+
+        @inline(__always)
+        private func isSeparator(_ text: UnsafeRawBufferPointer, at offset: Int) -> Bool {
+            text[offset] == separator && (separator < 0x80 || text[(offset + 1)...].starts(with: rest))
+        }
+
         /// Takes the bytes up to a separator, a line's end or the end.
         private func plainCell(_ text: UnsafeRawBufferPointer, _ offset: inout Int, _ row: inout FileRow) -> String? {
             let start = offset
             offset = Self.skip(text, from: start, before: (separator, isStrict ? 0x22 : separator))
             while offset < text.count {
                 let byte = text[offset]
-                if byte == separator || byte == 0x0A || byte == 0x0D { break }
+                if isSeparator(text, at: offset) || byte == 0x0A || byte == 0x0D { break }
                 if byte == 0x22, isStrict {
                     return
                         "a quotation mark inside an unquoted cell; put the cell in quotation marks and double this one"
@@ -159,7 +170,7 @@ extension CSVRows {
             while offset < text.count {
                 let byte = text[offset]
                 offset += 1
-                if byte == separator { isNeeded = true }
+                if isSeparator(text, at: offset - 1) { isNeeded = true }
                 if byte == 0x0A || byte == 0x0D {
                     isNeeded = true
                     if byte == 0x0A || offset < text.count && text[offset] != 0x0A { lines += 1 }
@@ -174,8 +185,9 @@ extension CSVRows {
                     continue
                 }
                 row.bytes += text[from..<(offset - 1)]
-                if !isStrict { while offset < text.count, text[offset] == 0x20 { offset += 1 } }
-                if offset < text.count, text[offset] != separator, text[offset] != 0x0A, text[offset] != 0x0D {
+                if skipsBlanks { while offset < text.count, text[offset] == 0x20 { offset += 1 } }
+                guard offset + rest.count < text.count || isLast else { return .needsMore }
+                if offset < text.count, !isSeparator(text, at: offset), text[offset] != 0x0A, text[offset] != 0x0D {
                     return .refused(
                         "text after the closing quotation mark of cell \(row.cells.count + 1); a mark inside is written twice"
                     )

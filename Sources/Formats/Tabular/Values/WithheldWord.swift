@@ -1,6 +1,6 @@
 import Records
 
-/// The words that a workbook has in place of a value that its reader may not see.
+/// The words that a workbook has in place of a value that its reader may not see, or that no cell can hold.
 ///
 /// A true text that `resembles` one is written with an apostrophe before it, which survives saving the workbook as CSV.
 /// CSV for programs quotes it instead, so that their value stays as it is.
@@ -9,6 +9,8 @@ package enum WithheldWord: String, CaseIterable, Sendable {
     case masked = "‹masked›"
     case withheldInVietnamese = "‹không cung cấp›"
     case maskedInVietnamese = "‹đã che›"
+    case tooLong = "‹too long›"
+    case tooLongInVietnamese = "‹quá dài›"
 
     /// No spelling of a word is longer.
     private static let bytesMax: Int = 32

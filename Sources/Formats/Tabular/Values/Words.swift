@@ -13,6 +13,9 @@
         return isOne(text, of: ["NA", "N/A", "n/a", "NaN", "nan", "None", "-", "–", "—"])
     }
 
+    /// The error that `convert.py` gives a cell of an .xls whose zero may stand for a text.
+    package static let doubtfulZero: String = "#ZERO?"
+
     /// Whether the text is what a spreadsheet shows for a value that it cannot compute or fit into the cell.
     @inlinable package static func isError(_ text: UnsafeRawBufferPointer) -> Bool {
         guard text.count >= 3, text[0] == UInt8(ascii: "#") else { return false }

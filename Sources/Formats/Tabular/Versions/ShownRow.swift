@@ -24,6 +24,7 @@ package struct ShownRow: Sendable {
     package func had(_ value: Value, in field: FieldID) -> Bool {
         guard let index = fields.firstIndex(of: field) else { return value.afterSpreadsheet.kind == nil }
         let shown = digests[(index * VersionKey.cellBytes)...].prefix(VersionKey.cellBytes)
-        return value.cellTexts.contains { shown.elementsEqual(secret.digest(of: $0, in: field, after: prefix)) }
+        func wasShown(_ text: String) -> Bool { shown.elementsEqual(secret.digest(of: text, in: field, after: prefix)) }
+        return value.cellTexts.contains(where: wasShown) || value.unroundedTimes.contains { wasShown($0.cellTexts[0]) }
     }
 }

@@ -23,6 +23,12 @@ extension Value {
         }
     }
 
+    /// The times that become this one where a spreadsheet keeps hundredths of a second, as LibreOffice's own format does.
+    package var unroundedTimes: [Value] {
+        guard case .timestamp(let time) = self, time.isMultiple(of: 10) else { return [] }
+        return (-9...9).map { .timestamp(time &+ $0) }
+    }
+
     private static func plain(_ text: String) -> String {
         Array(text.utf8.filter { $0 >= 0x20 }).withUnsafeBytes { String(decoding: $0.trimmed, as: UTF8.self) }
     }

@@ -17,7 +17,7 @@ package enum PrintedWorkbook {
         for (index, sheet) in sheets.enumerated() {
             try add(WorkbookParts.sheet(at: index), sheet.xml(&texts), to: &container, &out)
         }
-        if texts.hasTooLong {
+        if texts.tooLongCount > 0 {
             throw .limit("a text has more than 32,767 characters, the most that a cell of Excel holds")
         }
         let summary = texts.finish()

@@ -10,8 +10,9 @@ struct SharedTexts: ~Copyable {
     private var waiting = Spool()
     private var count = 0
     private var recent = RecentTexts()
-    /// A text was longer than a cell may be, and was left out.
-    private(set) var hasTooLong = false
+    /// The texts that were longer than a cell may be, and that `tooLongWord` has replaced.
+    private(set) var tooLongCount: Int = 0
+    var tooLongWord: WithheldWord = .tooLong
     /// What else keeps the workbook from going on.
     private(set) var failure: RecordWriterError?
     private let bytesMax: Int
@@ -25,8 +26,8 @@ struct SharedTexts: ~Copyable {
     mutating func number(of text: UnsafeRawBufferPointer) -> Int {
         if let number = recent.number(of: text) { return number }
         guard text.fitsCell else {
-            hasTooLong = true
-            return 0
+            tooLongCount += 1
+            return number(of: tooLongWord.rawValue)
         }
         // An escape takes seven bytes for one.
         xml.append(addingCapacity: 7 * text.count + 64) { (output: inout OutputSpan<UInt8>) in

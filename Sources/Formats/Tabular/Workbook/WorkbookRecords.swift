@@ -38,7 +38,11 @@ final class WorkbookRecords {
         fields = FieldMask(columns.fields.map(\.id))
         container = ZIPWriter(bytesMax: bytesMax)
         texts = SharedTexts(bytesMax: bytesMax)
+        if source.isVietnamese { texts.tooLongWord = .tooLongInVietnamese }
     }
+
+    /// The values that no cell can hold. An import leaves them alone, like withheld ones.
+    var tooLongCount: Int { texts.tooLongCount }
 
     /// Appends what comes before the first record.
     func begin(into out: inout [UInt8]) throws(RecordWriterError) {
@@ -68,29 +72,26 @@ final class WorkbookRecords {
     /// Takes a record, and appends what is compressed of those before.
     func write(record: RawSpan, key: RawSpan, into out: inout [UInt8]) throws(RecordWriterError) {
         guard rows <= recordsMax else { throw .tooManyRecords }
-        var tooLong: String?
         do throws(RecordError) {
             let view = try RecordView(record)
             try view.verify(key: key)
-            let version = try source.versionKey?.version(
-                of: key.withUnsafeBytes { Array($0) }, view.values(), fields: fields)
+            var shown = source.versionKey == nil ? [] : try view.values()
             try record.withUnsafeBytes { bytes throws(RecordError) in
                 try row(rows + 1, cells: columns.fields.count + 2) { row, texts throws(RecordError) in
                     key.withUnsafeBytes { row.write(key: $0, &texts) }
                     var position = view.start
                     for field in columns.fields {
+                        let before = texts.tooLongCount
                         row.write(try CellContent(view.slot(of: field.id, from: &position), in: bytes), &texts)
-                        if texts.hasTooLong, tooLong == nil { tooLong = field.name }
+                        if texts.tooLongCount > before { shown = shown.map { $0.0 == field.id ? ($0.0, .withheld) : $0 } }
                     }
+                    let version = source.versionKey?.version(of: key.withUnsafeBytes { Array($0) }, shown, fields: fields)
                     // Excel shows a long text in the format Text as #####.
                     if let version { row.write(text: texts.number(of: version.text), .general) }
                 }
             }
         } catch { throw .record(error) }
         rows += 1
-        if let tooLong {
-            throw .limit("\(tooLong) has more than 32,767 characters, the most that a cell of Excel holds")
-        }
         if let failure = texts.failure { throw failure }
         if sheet.count >= WorkbookLimits.pieceBytes { try flush(into: &out) }
     }
@@ -137,6 +138,12 @@ final class WorkbookRecords {
             row(lines.count + 2, cells: 2) { row, texts in
                 row.write(.withheld, &texts)
                 row.write(text: texts.number(of: "Giá trị bạn không được xem · A value that you may not see"))
+            }
+        }
+        if tooLongCount > 0 {
+            row(lines.count + (hasWithheld ? 3 : 2), cells: 2) { row, texts in
+                let meaning = "Giá trị dài hơn mức một ô chứa được · A value that is too long for a cell"
+                for text in [texts.tooLongWord.rawValue, meaning] { row.write(text: texts.number(of: text)) }
             }
         }
         try endSheet(into: &out)

@@ -10,6 +10,8 @@ import Glibc
 package struct XLSConverter {
     /// The system's Python, for which the package python3-xlrd is installed. `PATH` may lead to another one.
     var python: String = "/usr/bin/python3"
+    /// The folder beside the program, in which the tarball has xlrd.
+    var libraries: String = Self.programFolder + "/python"
     var script: String = String(cString: kho_xls_converter_script())
     /// Bytes of the .xls: about four million cells.
     var inputBytesMax: Int = 64 << 20
@@ -62,7 +64,7 @@ package struct XLSConverter {
     /// Runs the child to its end. Returns nil if it has written the whole workbook.
     private func run(_ input: Int32, _ output: Int32) -> FileRefusal? {
         let limits = [memoryBytesMax, outputBytesMax, secondsMax].map { String($0) }
-        let arguments = ([python, "-I", "-B", "-c", script] + limits).map { strdup($0) }
+        let arguments = ([python, "-I", "-B", "-c", script] + limits + [libraries]).map { strdup($0) }
         defer { for argument in arguments { free(argument) } }
         let errors = open("/dev/null", O_WRONLY | O_CLOEXEC)
         guard errors >= 0 else { return FileRefusal(FileError(operation: "open", path: "/dev/null", code: errno)) }
@@ -77,8 +79,8 @@ package struct XLSConverter {
         case 3: return Self.noLibrary
         case 4, nil: return Self.tooLarge
         case 5: return Self.refusal("a sheet reaches the last row or column of the format .xls, and may be cut off")
-        case 6: return Self.refusal("a formula gives 0, and in the format .xls LibreOffice may save a text as zero")
-        default: return Self.refusal("the file has a password, is damaged, or is no workbook of Excel 97 or later")
+        case 6: return Self.refusal("the file has a password, is damaged, or is no workbook of Excel 97 or later")
+        default: return Self.refusal("the converter for .xls has failed; it needs Python 3.9, and space in TMPDIR")
         }
     }
 
@@ -95,7 +97,14 @@ package struct XLSConverter {
     }
 
     private static var noLibrary: FileRefusal {
-        refusal("reading .xls needs the package python3-xlrd, which is not installed")
+        refusal("reading .xls needs python3 and python3-xlrd, which root can install; Kho's tarball brings xlrd")
+    }
+
+    private static var programFolder: String {
+        guard let path = realpath("/proc/self/exe", nil) else { return "/nonexistent" }
+        defer { free(path) }
+        strrchr(path, Int32(UInt8(ascii: "/")))?.pointee = 0
+        return String(cString: path)
     }
 
     private static var tooLarge: FileRefusal { refusal("this .xls file needs too much memory or time") }

@@ -189,7 +189,8 @@ extension Applier {
             {
                 mayStart = false
             }
-            guard other.phase == .staging, other.principal == load.principal, load.rows > 0 else { continue }
+            // Also without rows: this load may have found that the source is back at the stored values.
+            guard other.phase == .staging, other.principal == load.principal else { continue }
             other.isOvertaken = true
             try store(other, &transaction)
         }

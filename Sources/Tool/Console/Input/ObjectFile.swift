@@ -70,6 +70,7 @@ package enum ObjectFile {
         var objects: [WrittenObject] = []
         if [".json", ".jsonl", ".ndjson"].contains(where: file.lowercased().hasSuffix) {
             var reader = JSONReader(text, file: file)
+            reader.valuesMax = InputLimits.values
             for (line, value) in try reader.sequence() { objects.append(try object(value, file: file, line: line)) }
         } else {
             for part in try YAMLReader.documents(text, file: file) where part.document != .null {

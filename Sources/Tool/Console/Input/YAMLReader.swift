@@ -1,3 +1,4 @@
+import CYaml
 import Core
 import JSON
 import Tabular
@@ -19,6 +20,7 @@ package enum YAMLReader {
                 .prefix { String(validating: $0, as: UTF8.self) != nil }
             throw InputError(file: file, line: valid.count + 1, "the text is not UTF-8")
         }
+        try checkSize(bytes, file: file)
         var nodes: [Node] = []
         do {
             let parser = try Parser(yaml: text)
@@ -33,6 +35,37 @@ package enum YAMLReader {
         }
         return parts
     }
+
+    /// Throws at the first value beyond the limits. Yams would build all of them first. Syntax errors are left to it.
+    private static func checkSize(_ bytes: [UInt8], file: String) throws(InputError) {
+        var (parser, event) = (yaml_parser_t(), yaml_event_t())
+        yaml_parser_initialize(&parser)
+        defer { yaml_parser_delete(&parser) }
+        // For each open collection, whether its next node is a key; nil for a list.
+        var expectsKey: [Bool?] = []
+        var values = 0
+        let fault: InputError? = bytes.withUnsafeBufferPointer { text in
+            guard let start = text.baseAddress else { return nil }
+            yaml_parser_set_input_string(&parser, start, text.count)
+            while yaml_parser_parse(&parser, &event) == 1, event.type != YAML_STREAM_END_EVENT {
+                defer { yaml_event_delete(&event) }
+                let isList = event.type == YAML_SEQUENCE_START_EVENT
+                let opens = isList || event.type == YAML_MAPPING_START_EVENT
+                if event.type == YAML_SEQUENCE_END_EVENT || event.type == YAML_MAPPING_END_EVENT { expectsKey.removeLast() }
+                guard opens || event.type == YAML_SCALAR_EVENT || event.type == YAML_ALIAS_EVENT else { continue }
+                if expectsKey.last != true, !isList || !expectsKey.isEmpty { values += 1 }
+                if !expectsKey.isEmpty { expectsKey[expectsKey.count - 1]?.toggle() }
+                if opens { expectsKey.append(isList ? nil : true) }
+                guard values > InputLimits.values || expectsKey.count > Document.depth + 1 else { continue }
+                let message = values > InputLimits.values ? tooManyValues : "nested too deeply"
+                return InputError(file: file, line: event.start_mark.line + 1, column: event.start_mark.column + 1, message)
+            }
+            return nil
+        }
+        if let fault { throw fault }
+    }
+
+    private static var tooManyValues: String { "the file holds more than \(InputLimits.values) values" }
 
     private static func inputError(_ error: any Error, in bytes: [UInt8], file: String) -> InputError {
         switch error as? YamlError {
@@ -63,7 +96,7 @@ package enum YAMLReader {
 
         mutating func document(_ node: Node, depth: Int) throws(InputError) -> Document {
             values += 1
-            guard values <= InputLimits.values else { throw error(node, "the file holds more than \(InputLimits.values) values") }
+            guard values <= InputLimits.values else { throw error(node, YAMLReader.tooManyValues) }
             guard depth > 0 else { throw error(node, "nested too deeply") }
             switch node {
             case let .scalar(scalar): return try value(scalar, node)

@@ -22,15 +22,7 @@ extension DatasetProposal {
         lines += subjectNotes.map { Self.comment(.relayed($0)) }
         if let person { lines.append("person: \(Self.scalar(person))") }
         lines.append("fields:")
-        for field in fields {
-            var members = ["name: \(Self.scalar(field.name))"]
-            if field.title != field.name { members.append("title: \(Self.scalar(field.title))") }
-            members.append("kind: \(field.kind.name)")
-            if field.kind == .decimal { members.append("scale: \(field.scale)") }
-            if let most = field.maxBytes { members.append("maxBytes: \(most)") }
-            members.append("sensitivity: \(field.sensitivity.name)")
-            lines += comments(on: field.name).map { "  " + $0 } + ["  - {\(members.joined(separator: ", "))}"]
-        }
+        for field in fields { lines += (comments(on: field.name) + [field.yamlLine]).map { "  " + $0 } }
         return lines.map { $0 + "\n" }.joined()
     }
 
@@ -45,7 +37,20 @@ extension DatasetProposal {
         "# " + Localization.current.text(message).showingHidden
     }
 
-    private static func scalar(_ text: String) -> String {
+    fileprivate static func scalar(_ text: String) -> String {
         String(Substring(YAMLWriter.text(.string(text)).utf8.dropLast()))
+    }
+}
+
+extension FieldDefinition {
+    /// The field as an element of a dataset's `fields`.
+    package var yamlLine: String {
+        var members = ["name: \(DatasetProposal.scalar(name))"]
+        if title != name { members.append("title: \(DatasetProposal.scalar(title))") }
+        members.append("kind: \(kind.name)")
+        if kind == .decimal { members.append("scale: \(scale)") }
+        if let maxBytes { members.append("maxBytes: \(maxBytes)") }
+        members.append("sensitivity: \(sensitivity.name)")
+        return "- {\(members.joined(separator: ", "))}"
     }
 }

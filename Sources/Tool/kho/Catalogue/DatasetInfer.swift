@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import Glibc
@@ -11,7 +12,7 @@ import Transfer
 /// `kho dataset infer FILE`
 struct DatasetInfer: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "infer", abstract: "Propose a dataset that fits a workbook, CSV or JSON file.",
+        commandName: "infer", abstract: "Propose a dataset that fits a file, or a table of a database.",
         discussion: """
             Prints a file for kho apply. Its comments say what to check. The kho import command that fits is written \
             to standard error. No node is asked.
@@ -20,8 +21,9 @@ struct DatasetInfer: ParsableCommand {
             """)
 
     @Argument(help: "File to read, or - for standard input.", completion: .file())
-    var file: String
-    @Option(help: "Dataset code. Default: from the file's name.")
+    var file: String?
+    @OptionGroup var source: SourceOptions
+    @Option(help: "Dataset code. Default: from the name of the file or the table.")
     var code: String?
     @Option(help: ArgumentHelp("Agency that owns the dataset. Default: the one of kho start.", valueName: "agency"))
     var owner: String?
@@ -30,8 +32,14 @@ struct DatasetInfer: ParsableCommand {
     @OptionGroup var reading: ReadingArguments
     @Option(help: ArgumentHelp("File format, if it should not be detected from the content.", visibility: .hidden))
     var format: FileFormat?
+    @Option(help: ArgumentHelp("Abort after this time without progress, such as 10s or 2m.", valueName: "time", visibility: .hidden))
+    var timeout: TimeSpan = TimeSpan(milliseconds: 60_000)
+
+    /// What messages call the input.
+    private var name: String { file ?? SourceOptions.name }
 
     mutating func validate() throws {
+        try source.require(either: file, reading.options, format: format)
         guard !reading.exact else { throw ValidationError("--exact turns detection off: leave it out") }
         for (name, text) in [("code", code), ("owner", owner)] {
             guard let text else { continue }
@@ -47,18 +55,19 @@ struct DatasetInfer: ParsableCommand {
         var options = reading.options
         options.format = format
         if let keyColumns { options.keyColumns = keyColumns.split(separator: ",").map(String.init) }
-        let proposal: DatasetProposal
+        let table = file == nil ? try source.read(options, timeout: timeout) { _ in [] } : nil
+        var proposal: DatasetProposal
         do throws(FileRefusal) {
-            let input =
-                file == "-" ? try InputFile(copying: STDIN_FILENO, name: "standard input") : try InputFile(path: file)
-            proposal = try DatasetProposal(input, options)
-        } catch { throw CommandError(error, file: file) }
-        let named = DatasetProposal.codeAndName(ofFile: file)
+            proposal = if let table { try DatasetProposal(table, options) } else { try DatasetProposal(input(), options) }
+        } catch { throw CommandError(error, file: name) }
+        let tableName = source.table?.split(separator: ".").last?.filter { !"\"`[]".contains($0) }
+        let named = DatasetProposal.codeAndName(ofFile: file ?? tableName ?? "")
         let code = code ?? named.code
         let note: Message? = owner == nil ? "The agency that kho start registers. --owner chooses another." : nil
         StandardStreams.write(
             proposal.yaml(
-                code: code, name: file == "-" ? code : named.name, owner: owner ?? FirstAgency.code, ownerNote: note))
+                code: code, name: file == "-" || source.query != nil ? code : named.name,
+                owner: owner ?? FirstAgency.code, ownerNote: note))
         tell(proposal)
         let owners = (try? ContextCommand.load()).map { OwnerContexts(in: $0) }
         if let owners, !owners.others.isEmpty {
@@ -72,7 +81,13 @@ struct DatasetInfer: ParsableCommand {
         }
         StandardStreams.note(
             "records found: \(HumanText.grouped(proposal.records)); apply the dataset, then import them with:")
+        // The dataset's `keyFrom` says that.
+        if table != nil { proposal.options.keyColumns = [] }
         StandardStreams.writeError(asItIs: "  " + command(code, proposal.options, context: owners?.chosen) + "\n")
+    }
+
+    private func input() throws(FileRefusal) -> InputFile {
+        file == "-" ? try InputFile(copying: STDIN_FILENO, name: "standard input") : try InputFile(path: name)
     }
 
     /// Says what the import will leave out.
@@ -90,14 +105,14 @@ struct DatasetInfer: ParsableCommand {
             if let column = cause.column, cause.rule != .missingKey { line = "\(column): \(line)" }
             let more = cause.count - cause.lines.count
             if more > 0 { line = "\(line) (and \(HumanText.grouped(more)) more)" }
-            StandardStreams.tell("  \(file):\(cause.lines.map(String.init).joined(separator: ",")): \(line)")
+            StandardStreams.tell("  \(name):\(cause.lines.map(String.init).joined(separator: ",")): \(line)")
         }
     }
 
     private func command(_ code: String, _ options: ReadingHints, context: String?) -> String {
         let context = context.map { ["--context", $0] } ?? []
-        let path = file.hasPrefix("-") && file != "-" ? "./" + file : file
-        return (["kho", "import", code, "-f", path] + options.arguments + context)
+        let rows = file.map { ["-f", $0.hasPrefix("-") && $0 != "-" ? "./" + $0 : $0] } ?? source.arguments
+        return (["kho", "import", code] + rows + options.arguments + context)
             .map { Message("\(shell: $0)").description }.joined(separator: " ")
     }
 }

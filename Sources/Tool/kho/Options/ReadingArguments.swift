@@ -41,8 +41,8 @@ struct ReadingArguments: ParsableArguments {
     var header: String?
     @Option(
         help: ArgumentHelp(
-            "Column separator of a CSV file: comma, semicolon, bar or tab.", valueName: "separator", visibility: .hidden
-        ))
+            "Column separator of a CSV file: comma, semicolon, bar, tab or any other character.",
+            valueName: "separator", visibility: .hidden))
     var separator: String?
     @Option(
         help: ArgumentHelp(

@@ -141,6 +141,10 @@ struct ExportCommand: AsyncParsableCommand {
                 StandardStreams.doubt("the file is not of one moment: records may have changed since its first part was written")
             }
         }
+        if writer.tooLongCount > 0 {
+            let count = HumanText.grouped(writer.tooLongCount)
+            StandardStreams.doubt("values that are too long for a cell, and that only CSV or JSON can have: \(count)")
+        }
         try output.finish()
         progress.finish(output.records - old)
         let seconds = MonotonicTime.now().milliseconds(since: begun) / 1_000

@@ -13,7 +13,7 @@ import Transfer
 /// `kho import`
 struct ImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "import", abstract: "Import records from a file into a dataset.",
+        commandName: "import", abstract: "Import records from a file or a database into a dataset.",
         discussion: """
             The file is an Excel workbook (.xlsx, .xls), CSV or JSON. Its header row must name the key and the fields, \
             by name or by title. New records are added and existing records are updated. Fields that are not in the \
@@ -22,6 +22,9 @@ struct ImportCommand: AsyncParsableCommand {
             The notation of numbers and dates is detected. An ambiguous file is refused: nothing is written, and the \
             message names the option to add. A record with an invalid value is rejected, and the other records are \
             written.
+
+            With --source, the records are the rows of a table or a query in another database. It must have a column \
+            for each field and no other, except for those that --ignore names.
 
             An import is a transaction: an interrupted one has written all of the file or nothing, so you can repeat it.
 
@@ -34,7 +37,8 @@ struct ImportCommand: AsyncParsableCommand {
     @Argument(help: "Dataset code.")
     var dataset: String
     @Option(name: .shortAndLong, help: ArgumentHelp("File to import, or - for standard input.", valueName: "file"), completion: .file())
-    var file: String
+    var file: String?
+    @OptionGroup var source: SourceOptions
     @Flag(help: "Show the detected format, the first records, and those that would be rejected. Write nothing.")
     var dryRun = false
     @Flag(help: "Compare the file with the stored records, and show what would change. Write nothing.")
@@ -68,7 +72,12 @@ struct ImportCommand: AsyncParsableCommand {
     @OptionGroup(visibility: .hidden) var transfer: TransferOptions
     @OptionGroup var output: OutputOptions
 
+    /// What messages call the input.
+    private var name: String { file ?? SourceOptions.name }
+
     mutating func validate() throws {
+        try source.require(either: file, reading.options, format: format)
+        guard fill == nil || file != nil else { throw ValidationError("--fill cannot be combined with --source") }
         guard (1...Limits.batchOperations).contains(batch) else { throw ValidationError("--batch must be from 1 to \(Limits.batchOperations)") }
         guard (1...Limits.sessionAnswers).contains(concurrency) else { throw ValidationError("--concurrency must be from 1 to \(Limits.sessionAnswers)") }
         guard readmit.count <= Limits.readmittedKeys, readmit.allSatisfy({ $0.utf8.count <= Limits.recordKeyBytes }) else {
@@ -83,8 +92,8 @@ struct ImportCommand: AsyncParsableCommand {
 
     func run() async throws {
         // Not opened yet: a pipe would take that for its reader.
-        if file != "-", access(file, R_OK) != 0 { throw CommandError.file(FileError(operation: "open", path: file, code: errno)) }
-        try transfer.protect(from: rejects, inputs: [file == "-" ? "/dev/stdin" : file])
+        if let file, file != "-", access(file, R_OK) != 0 { throw CommandError.file(FileError(operation: "open", path: file, code: errno)) }
+        try transfer.protect(from: rejects, inputs: [file == "-" ? "/dev/stdin" : file, source.passwordFile].compactMap(\.self))
         if dryRun, let rejects, !OutputFile.isInherited(rejects), ImportFiles.isOtherFile(rejects) {
             throw CommandError.usage(
                 "\(rejects) is not a list of rejected records, and a dry run does not replace it",
@@ -94,46 +103,78 @@ struct ImportCommand: AsyncParsableCommand {
         defer { client.close() }
         let watch = ImportWatch(dataset: dataset)
         var status = stat()
-        let isRegular = file != "-" && stat(file, &status) == 0 && status.st_mode & S_IFMT == S_IFREG
+        let isRepeatable = file.map { $0 != "-" && stat($0, &status) == 0 && status.st_mode & S_IFMT == S_IFREG } ?? true
         for attempt in 1... {
             let dataset = try await described(by: client)
             if attempt == 1, !dryRun { watch.tellOnSignal(aborting: dataset.id, by: client) }
-            if try await load(into: dataset, by: client, watch, mayRepeat: isRegular && attempt < ImportFailure.attemptsMax) { return }
+            let options = try await options(for: dataset, by: client)
+            let mayRepeat = isRepeatable && attempt < ImportFailure.attemptsMax
+            do {
+                if try await load(into: dataset, by: client, options, watch, mayRepeat: mayRepeat) { return }
+            } catch {
+                if watch.effect == .none { await options.queriedIn?.abort() }
+                throw error
+            }
         }
     }
 
+    /// With a source, it begins the load.
+    private func options(for dataset: DatasetDescription, by client: KhoClient) async throws(CommandError) -> ImportOptions {
+        var options = ImportOptions()
+        (options.batchRecords, options.concurrency, options.timeout) = (batch, concurrency, transfer.timeout.duration)
+        (options.isDryRun, options.isWhole, options.isPlan, options.overwrites) = (dryRun, whole, diff, overwrite)
+        options.readmitted = readmit.map { KeyText.typed($0) }
+        guard file == nil, !dryRun else { return options }
+        do throws(KhoError) { options.queriedIn = try await RunningLoad(of: dataset.id, by: client, options) } catch {
+            throw CommandError(error)
+        }
+        guard options.queriedIn != nil else {
+            throw .usage("--source needs a cluster at level 8, and a writer whose duplicates of a unique field are not logged")
+        }
+        return options
+    }
+
+    private func input(for dataset: DatasetDescription, by client: KhoClient, in load: RunningLoad?) async throws -> OpenedFile {
+        var given = reading.options
+        given.format = format
+        if let file { return try await .at(file, given, isWhole: whole, dataset, client, needsKeys: mirror || diff) }
+        let (hints, whole) = (given, whole)
+        let table = try source.read(hints, timeout: transfer.timeout) { columns throws(FileRefusal) in
+            try dataset.reading(of: columns, hints, isWhole: whole).unused
+        }
+        do throws(FileRefusal) {
+            let reading = try dataset.reading(of: table.columns, hints, isWhole: whole)
+            return try OpenedFile(table, reading, for: dataset, isWhole: whole, in: load)
+        } catch { throw CommandError(error, file: name) }
+    }
+
     /// Returns false if the load is outdated, and should begin again.
-    private func load(into dataset: DatasetDescription, by client: KhoClient, _ watch: ImportWatch, mayRepeat: Bool) async throws -> Bool {
-        var hints = reading.options
-        hints.format = format
-        let input = try await OpenedFile.at(file, hints, isWhole: whole, dataset, client, needsKeys: mirror || diff)
+    private func load(
+        into dataset: DatasetDescription, by client: KhoClient, _ options: ImportOptions, _ watch: ImportWatch, mayRepeat: Bool
+    ) async throws -> Bool {
+        var options = options
+        let input = try await input(for: dataset, by: client, in: options.queriedIn)
         // --diff shows what would be undone.
         if !(diff || fill != nil) {
             do throws(FileRefusal) {
                 try input.requireRecords(in: dataset)
                 if !overwrite { try input.requireCurrent(in: dataset) }
-            } catch { throw CommandError(error, file: file) }
+            } catch { throw CommandError(error, file: name) }
         }
         input.warnOfSource(for: dataset)
         input.say(isWhole: whole)
-        var options = ImportOptions()
-        (options.batchRecords, options.concurrency, options.timeout) = (batch, concurrency, transfer.timeout.duration)
-        (options.isDryRun, options.isWhole) = (dryRun, whole)
-        options.readmitted = readmit.map { KeyText.typed($0) }
         let filling = try await self.filling(input, of: dataset, by: client)
         var rows: any RecordSource = input.records
         if let filling {
             rows = filling
             options.plannedWrite = filling.plannedWrite
         }
-        options.isPlan = diff
-        options.overwrites = overwrite
         do throws(KhoError) { try input.prepare(&options, for: dataset, isMirror: mirror) } catch {
             throw CommandError(error)
         }
         let removal = !mirror ? nil : try await Mirroring(
-            input, dataset, client, file: file, timeout: transfer.timeout.duration, isDryRun: dryRun, removeAtMost: removeAtMost)
-        let files = ImportFiles(rejects: rejects, watch)
+            input, dataset, client, file: name, timeout: transfer.timeout.duration, isDryRun: dryRun, removeAtMost: removeAtMost)
+        let files = ImportFiles(rejects: rejects, hasKeys: input.isQuery, watch)
         let bar = ImportBar(lines: input.lastLine)
         let importer = Importer(rows, into: dataset, by: client, options, journal: files, tell: bar.update)
         let difference = diff ? ImportDiff(of: dataset, as: output.output) : nil
@@ -222,8 +263,8 @@ struct ImportCommand: AsyncParsableCommand {
         switch failure {
         case let .journal(failure): return files.failure ?? .file(failure)
         case let .file(refusal):
-            var error = CommandError(refusal, file: file)
-            guard refusal.line > 0 else { return error }
+            var error = CommandError(refusal, file: name)
+            guard refusal.line > 0, let file else { return error }
             let again = "then repeat the command"
             error.remedy = file == "-" ? "correct line \(refusal.line) of the input, \(words: again)" : "correct line \(refusal.line) of \(file), \(words: again)"
             return error
@@ -249,7 +290,8 @@ struct ImportCommand: AsyncParsableCommand {
             var line = Message.relayed(group.message)
             if let column = group.column { line = "\(column): \(line)" }
             if group.records > 1 { line = "\(line) (and \(HumanText.grouped(group.records - 1)) more)" }
-            StandardStreams.tell("  \(file):\(group.firstLine): \(line)")
+            if let key = group.firstKey { line = "key \(key): \(line)" }
+            StandardStreams.tell("  \(name):\(group.firstLine): \(line)")
         }
         if rejects.groups.count > Self.groupsMax || rejects.others > 0 {
             let rest: Message = self.rejects == nil ? "and other causes; --rejects FILE lists each record" : "and other causes"
