@@ -78,7 +78,7 @@ package struct DatabaseSource: Sendable {
         var statement = try connection.statement()
         let columns = try describe(in: statement, dialect)
         let unused = try check(columns.map(\.typed))
-        let key = try primaryKey(among: columns, connection)
+        let key = try primaryKey(among: columns, connection, dialect)
         if dialect.makesTexts {
             statement = try connection.run(dialect.wrapping(query, columns, unused: unused))
         } else {
@@ -115,18 +115,23 @@ package struct DatabaseSource: Sendable {
     }
 
     /// The columns of the primary key, if the result is of one table and has them all.
-    private func primaryKey(among columns: [SourceColumn], _ connection: ODBCHandle) throws(SourceError) -> [Int] {
+    private func primaryKey(among columns: [SourceColumn], _ connection: ODBCHandle, _ dialect: Dialect)
+        throws(SourceError) -> [Int]
+    {
         var tables = Set(columns.map(\.table).filter { !$0[2].isEmpty })
         if tables.isEmpty, case .table(let name) = rows {
-            let parts = name.split(separator: ".").map { $0.filter { !"\"`[]".contains($0) } }
+            let parts = name.split(separator: ".").map { part in
+                dialect == .oracle && part.first != "\"" ? part.uppercased() : part.filter { !"\"`[]".contains($0) }
+            }
             tables = [Array((["", ""] + parts).suffix(3))]
         }
         guard tables.count == 1, let table = tables.first, table.count == 3 else { return [] }
         let statement = try connection.statement()
-        let status = table[1].withCString { schema in
-            let (schema, length): (ODBC.Text, Int16) = table[1].isEmpty ? (nil, 0) : (schema, ODBC.terminated)
-            return connection.odbc.primaryKeys(statement.raw, nil, 0, schema, length, table[2], ODBC.terminated)
-        }
+        let parts = table.map { $0.isEmpty ? nil : strdup($0) }
+        defer { for part in parts { free(part) } }
+        let lengths = parts.map { $0 == nil ? 0 : ODBC.terminated }
+        let status = connection.odbc.primaryKeys(
+            statement.raw, parts[0], lengths[0], parts[1], lengths[1], parts[2], lengths[2])
         var key: [Int] = []
         while status >= 0, try statement.fetch() {
             var name: [UInt8] = []

@@ -26,8 +26,10 @@ package struct SourceAddress: Sendable {
             }
         }
         guard !others.isEmpty else { return nil }
-        shown = isName ? text : others.joined(separator: ";")
-        hadPassword = !given.isEmpty
+        // An attribute may have further ones, as `pqopt={password=…}` has.
+        let harmless = others.filter { !$0.lowercased().contains(/(pwd|password|passphrase|secret)\s*=/) }
+        shown = isName ? text : harmless.joined(separator: ";")
+        hadPassword = !given.isEmpty || !isName && harmless.count < others.count
         passwords = (password.map { [$0] } ?? []) + given
         attributes = others.joined(separator: ";")
     }

@@ -40,7 +40,10 @@ import Testing
         #expect(added.errors.contains("- {name: so_nguoi, title: SoNguoi, kind: int64, sensitivity: personal}"))
         #expect(try kho.load("ho", source + ["--ignore", "SoNguoi"]).status == 0)
 
-        try database.sql("ALTER TABLE ho DROP ten; ALTER TABLE ho DROP SoNguoi")
+        try database.sql("ALTER TABLE ho ADD key text; UPDATE ho SET key = ten")
+        #expect(try kho.load("ho", source + ["--ignore", "SoNguoi"]).errors.contains("--ignore key"))
+
+        try database.sql("ALTER TABLE ho DROP key; ALTER TABLE ho DROP ten; ALTER TABLE ho DROP SoNguoi")
         let lost = try kho.load("ho", source)
         #expect(lost.status == 65 && lost.errors.contains("--ignore ten"))
         #expect(try kho.load("ho", source + ["--ignore", "ten"]).status == 0)
@@ -134,6 +137,15 @@ import Testing
         #expect(try names(kho) == ["Chi", "An", "Bình"])
     }
 
+    @Test func aDateFieldTakesTheLocalMidnight() throws {
+        let (kho, database) = (try Repository(), try TestDatabase(.sqlite))
+        try database.sql("CREATE TABLE d (k text PRIMARY KEY, d date)")
+        try kho.create("d", database.options + ["--table", "d"])
+        try database.sql("INSERT INTO d VALUES ('a', '1960-01-01 17:00:00Z'), ('b', '2020-01-02 00:00:00Z')")
+        #expect(try kho.load("d", database.options + ["--table", "d"]).status == 65)
+        #expect(try kho.records("d") == [#"{"k":"a","d":"1960-01-02"}"#])
+    }
+
     @Test func aMissingDriverIsNamedWithItsPackage() throws {
         let words = ["dataset", "infer", "--table", "t", "--source", "Driver=/absent/psqlodbcw.so;PWD=absent"]
         let result = try ChildProcess.run(BuiltPrograms.folder + "/kho", words)
@@ -143,6 +155,7 @@ import Testing
     @Test(arguments: [
         ("ho-tich", "ho-tich"), ("DSN=a; pwd = {b;}}c} ;UID=d", "DSN=a;UID=d"), ("Driver={A B};Password=b", "Driver={A B}"),
         ("postgresql://a:b@c/d", nil), ("a/b@c", nil), ("DSN=a;PWD=b;c", nil), ("PWD=b", nil),
+        ("DSN=a;pqopt={password=b}", "DSN=a"),
     ])
     func anAddressIsShownWithoutItsPassword(_ text: String, _ shown: String?) {
         #expect(SourceAddress(text)?.shown == shown)

@@ -70,7 +70,7 @@ import Testing
                 && !Self.unrelated.contains(where: literal.pieces[0].hasPrefix)
         }
         #expect(texts.count > 60)
-        #expect(all.count - texts.count == 24, "follow the new advice in a test with a cluster, then count it here")
+        #expect(all.count - texts.count == 26, "follow the new advice in a test with a cluster, then count it here")
         // A text that the sources have twice needs two cases.
         for text in texts {
             let needed: Int = texts.count { $0.pieces == text.pieces }
@@ -79,7 +79,7 @@ import Testing
             )
         }
         // A text without words matches other messages too.
-        #expect(texts.count { !$0.hasWords } == 9, "add a case for the new option to Advice.all, then count it here")
+        #expect(texts.count { !$0.hasWords } == 10, "add a case for the new option to Advice.all, then count it here")
     }
 
     @Test func optionsThatNeedAClusterHaveTheirTests() throws {

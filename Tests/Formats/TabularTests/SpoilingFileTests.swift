@@ -15,6 +15,24 @@ import Testing
         #expect(try FileRun("ma,ten,so\n" + rows, .dataset()).values == values)
     }
 
+    @Test func aLineNeedsNoCellsForColumnsWithoutNameOrValue() throws {
+        #expect(try FileRun("ma,ten,,\nA,An,,\nB,Ba,,\nC,Cả\n", .dataset()).values == "A An; B Ba; C Cả")
+    }
+
+    @Test func anExportWithAShortCodeImportsAgain() throws {
+        #expect(try FileRun(#"{"ma":"A","cccd":"99000000011"}"#, .dataset()).values == "A 99000000011")
+        #expect(try FileRun(#"{"ma":"A","cccd":99000000011}"#, .dataset()).values == "refused")
+    }
+
+    @Test(arguments: [
+        "Ghi chú,Mã,Họ tên,Lương,Phụ cấp\n,NV01,An,thỏa thuận,thỏa thuận\nmới,NV02,Bình,120,480\nmới,NV03,Chi,130,500\n",
+        "Huyện,Xã,Số hộ,Số khẩu\n,Xã A,1950,2010\nYên Thế,Xã B,120,480\nTân Yên,Xã C,130,500\n",
+    ])
+    func aFirstRecordWithoutItsFirstCellIsNoTitle(_ text: String) throws {
+        let run = try FileRun(text, .inferred)
+        #expect(run.values == "refused" || run.values.contains(/NV01|Xã A/))
+    }
+
     @Test func numbersThatHaveLostTheirZerosNeedAnOption() throws {
         let text = "ma,cccd\nA,99000000011\nB,99000000012\n"
         let refused = try FileRun(text, .dataset())

@@ -87,9 +87,20 @@ import Testing
         #expect(try plain.tryCommit() == nil)
     }
 
-    @Test func aLoadWithoutRowsOutdatesOthersToo() throws {
+    @Test func aLoadThatWaitsForItsQueryOutlastsTheNextOne() throws {
+        let world = try Fixture.forLoads()
+        let (waiting, killed) = (try TestLoad(world), try TestLoad(world))
+        try killed.stage([("k", "x")])
+        try world.apply(Command.indexStep(index: .max), time: world.store.applied.time.milliseconds + 120_000)
+        _ = try TestLoad(world)
+        #expect(try [waiting, killed].map { try $0.stored?.phase } == [.staging, .aborted])
+    }
+
+    @Test(arguments: ["a/sys", "a/second"])
+    func aLoadWithoutRowsOutdatesTheOwnersOthersToo(_ writer: String) throws {
         let world = try Fixture.forLoads(records: 2)
-        let (older, unchanged) = (try TestLoad(world), try TestLoad(world))
+        try world.edit(.principal, ["code": "second", "agency": "a"])
+        let (older, unchanged) = (try TestLoad(world), try TestLoad(world, as: writer))
         try older.stage([("k0000", "older")])
         try unchanged.finish()
         #expect(try older.tryCommit { $0.reliesOnDataset = true }?.reason == .loadOutdated)

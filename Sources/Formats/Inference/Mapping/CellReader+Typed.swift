@@ -22,7 +22,12 @@ extension CellReader {
             guard text.count >= 10, text[4] == UInt8(ascii: "-"), text.last != UInt8(ascii: "C") else {
                 throw .expected("a date of the years 1 to 9999, as YYYY-MM-DD")
             }
-            return try moment(text, field.kind, column)
+            guard field.kind == .date, text.count > 10, case .timestamp(let time) = try moment(text, .timestamp, column)
+            else { return try moment(text, field.kind, column) }
+            // The database may have given a local midnight in UTC.
+            let (day, rest) = (time + Int64(reading.zone) * 60_000).quotientAndRemainder(dividingBy: 86_400_000)
+            guard rest == 0 else { throw .expected("a date without a time of day") }
+            return .date(CalendarDate(day: Int32(day)))
         case .bytes: return try exact(.quoted, text, field)
         case .list: return .list(try elements(json: text))
         }

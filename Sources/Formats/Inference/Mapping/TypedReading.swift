@@ -13,7 +13,7 @@ package struct TypedReading: Sendable {
     private let joinedKey: JoinedKey?
 
     /// - Parameters:
-    ///   - hints: `keyColumns` counts only if no column has the key.
+    ///   - hints: `keyColumns` make the key if all of them are there.
     ///   - expected: the fields that need a column, unless the hints ignore them.
     package init(_ columns: [TypedColumn], names: ColumnNames, _ hints: ReadingHints, expected: [FieldDefinition])
         throws(FileRefusal)
@@ -31,14 +31,17 @@ package struct TypedReading: Sendable {
         }
         let own = columns.indices.first { reading.columns[$0].target == .key && !isIgnored(columns[$0].name) }
         let parts = hints.keyColumns.map { part in columns.firstIndex { isSame(part, $0.name) } }
-        guard own != nil || !parts.isEmpty && !parts.contains(nil) else {
+        let isJoined = !parts.isEmpty && !parts.contains(nil)
+        guard own != nil || isJoined else {
             let missing = zip(hints.keyColumns, parts).first { $0.1 == nil }?.0 ?? names.keyName
             throw FileRefusal(
                 "the source has no column \"\(missing)\" for the key",
                 remedy: "name a column so in the query, or give \(option: "key-from", "COLUMN,COLUMN")")
         }
-        keyColumns = own.map { [$0] } ?? parts.compactMap(\.self)
-        joinedKey = own == nil ? JoinedKey(reading, indices: keyColumns) : nil
+        keyColumns = (isJoined ? parts : [own]).compactMap(\.self)
+        // A column with the key's name is then a new one like any other.
+        if isJoined, let own { reading.columns[own].target = .unknown }
+        joinedKey = isJoined ? JoinedKey(reading, indices: keyColumns) : nil
         for (index, column) in reading.columns.enumerated()
         where isIgnored(column.name) || column.target == .unknown && keyColumns.contains(index) {
             reading.columns[index].target = .none
@@ -46,15 +49,15 @@ package struct TypedReading: Sendable {
         let lacking = expected.filter { field in
             !isIgnored(field.name) && !reading.columns.contains { $0.target.field?.id == field.id }
         }
-        try Self.check(columns, reading.columns.map(\.target), lacking: lacking.map(\.name))
+        try Self.check(columns, reading.columns.map(\.target), lacking: lacking.map(\.name), taken: names.names)
         unused = Set(columns.indices.filter { reading.columns[$0].target == .none }).subtracting(keyColumns)
         self.reading = reading
         self.names = names
     }
 
-    private static func check(_ columns: [TypedColumn], _ targets: [Reading.Target], lacking: [String])
-        throws(FileRefusal)
-    {
+    private static func check(
+        _ columns: [TypedColumn], _ targets: [Reading.Target], lacking: [String], taken: [String]
+    ) throws(FileRefusal) {
         for (index, column) in columns.enumerated() where targets[index].isNamed {
             if let other = targets[..<index].firstIndex(of: targets[index]) {
                 throw FileRefusal(
@@ -82,7 +85,7 @@ package struct TypedReading: Sendable {
         var refusal = FileRefusal(
             "the source has columns that the dataset lacks: \(added)",
             remedy: "add these lines to the fields of the dataset, or give \(options: ignoring)")
-        refusal.newFields = zip(ColumnTitle.names(new.map(\.name)), new).map { name, column in
+        refusal.newFields = zip(ColumnTitle.names(taken + new.map(\.name)).suffix(new.count), new).map { name, column in
             var field = column.field(FieldID(0), name: name, scale: column.scale)
             field.sensitivity = .personal
             return field

@@ -200,17 +200,22 @@ struct TitleSearch {
         return Header(rows: index..<end, titles: header.titles)
     }
 
-    /// Whether the row lacks the first cell of the records below it, and has only words and years above their figures.
-    /// Titles that are typed over several rows go on like this.
+    /// Whether the row lacks the name that all records below it begin with, and has only words and years above their
+    /// figures. Titles that are typed over several rows go on like this.
     private func continuesTitles(_ index: Int) -> Bool {
-        guard text(index, 0).isEmpty, !numbersColumns(index) else { return false }
-        let records: [Int] = Array(full.filter { $0 > index && !text($0, 0).isEmpty }.prefix(Self.judgedRowsMax))
-        guard records.count > 1, records[0] < index + Self.judgedRowsMax,
-            !texts[index].contains(where: { CellShape($0) == .figure })
+        guard text(index, 0).isEmpty, !numbersColumns(index), !texts[index].contains(where: { CellShape($0) == .figure })
         else { return false }
-        return (1..<max(1, width)).count { column in
-            CellShape(text(index, column)) != .blank && records.allSatisfy { CellShape(text($0, column)) == .figure }
-        } > 1
+        let records: [Int] = full.filter { $0 > index && texts[$0].contains { CellShape($0) == .figure } }
+        guard records.count > 1, records[0] < index + Self.judgedRowsMax,
+            records.allSatisfy({ CellShape(text($0, 0)) == .text })
+        else { return false }
+        let figures: [Int] = (0..<width).filter { column in
+            CellShape(text(index, column)) != .blank
+                && records.prefix(Self.judgedRowsMax).allSatisfy { CellShape(text($0, column)) == .figure }
+        }
+        // A record has names or codes beside its figures. A title there is the rest of a phrase, in small letters.
+        return figures.count > 1 && figures.contains { text(index, $0).contains { !$0.isNumber } }
+            && texts[index].indices.allSatisfy { figures.contains($0) || text(index, $0).allSatisfy { !$0.isUppercase } }
     }
 
     /// Whether the row has only words, and is no caption.

@@ -19,6 +19,8 @@ struct ColumnSurvey {
     private(set) var quotedTexts = TextEvidence()
     /// The codes of digits among all texts.
     private(set) var lengths: DigitLengths = DigitLengths()
+    /// Some cell is a number of JSON or of a workbook.
+    private(set) var hasNumberCells: Bool = false
     /// Some text is sound Vietnamese in Unicode.
     private(set) var hasUnicodeLetters: Bool = false
     /// The first line with U+FFFD, which a program writes for a letter that it cannot decode.
@@ -75,6 +77,7 @@ struct ColumnSurvey {
             (text, hasApostrophes) = (rest, true)
         }
         if firstLine == 0 { firstLine = line }
+        if kind == .number || kind == .formattedNumber { hasNumberCells = true }
         if isInKey, wrappedKeyLine == 0, KeyText.hasBreak(text) { wrappedKeyLine = line }
         // Rejected, and no evidence of how values are written.
         if Words.isWithheld(text) { return }

@@ -154,10 +154,13 @@ struct Survey {
         guard longLine == 0 else { return columns.count }
         guard layout.separator != nil else { return 0 }
         var shorter = 0
-        return shortRows.keys.sorted().first { width in
+        let usual = shortRows.keys.sorted().first { width in
             shorter += shortRows[width]?.count ?? 0
             return shorter * 2 > rows
-        } ?? columns.count
+        }
+        // Some programs end each line with separators.
+        let used = columns.lastIndex { !$0.column.name.isEmpty || $0.firstLine > 0 } ?? 0
+        return min(usual ?? columns.count, used + 1)
     }
 
     /// The first line of CSV that is taken although it lacks the cell of a field; nil if there is none.

@@ -9,6 +9,8 @@ struct ZeroCheck {
     private let isOfficial: Bool
     /// The length to which the user has the codes padded.
     private let given: Int?
+    /// The codes are texts of JSON or of an exported workbook, so they are as short as they were stored.
+    private let isTypedExport: Bool
 
     /// Returns nil if the column has no codes of digits.
     init?(_ column: ColumnSurvey, in survey: Survey) {
@@ -20,6 +22,7 @@ struct ZeroCheck {
         let named: CodeScheme? = titles.compactMap { ColumnTitle($0).scheme }.first
         isOfficial = named != nil
         zeros = LostZeros(column.lengths, named: named, known: column.codeDigits)
+        isTypedExport = (survey.layout.isExportedSheet || survey.layout.isJSON) && !column.hasNumberCells
         given = survey.options.digits.value(column.column.name, name)
     }
 
@@ -43,19 +46,20 @@ struct ZeroCheck {
                 "the codes have \(length) digits, and this one has fewer: a spreadsheet may have dropped zeros in front",
                 line: isOfficial ? zeros.line ?? shortLine : shortLine, digits: isSafe ? length : nil)
         }
-        guard zeros.isLikely, let line = zeros.line else { return }
+        guard zeros.isLikely, !isTypedExport, let line = zeros.line else { return }
         throw refusal(
             "this code is too short: a spreadsheet may have dropped zeros in front", line: line, digits: zeros.digits)
     }
 
-    /// Zeros that the user's option adds to complete codes, or leaves out of official numbers.
+    /// Zeros that the user's option adds to complete codes, or that an imported file probably lacks.
     var doubt: OptionText? {
-        guard let given else { return nil }
         func place(_ line: Int) -> String { "in column \"\(column.column.name)\" (first in line \(line)" }
-        if let line = zeros.completeLine(below: given) {
+        if let given, let line = zeros.completeLine(below: given) {
             return "zeros added to codes that look complete \(place(line)))"
         }
-        guard zeros.isLikely, let line = zeros.line, isOfficial, given != zeros.digits else { return nil }
+        guard zeros.isLikely, let line = zeros.line, given == nil || isOfficial && given != zeros.digits else {
+            return nil
+        }
         let lost: String = "codes that may have lost leading zeros \(place(line))"
         guard let digits = zeros.digits else { return "\(lost); add them in the file)" }
         return "\(lost); \(option: "digits", "\(name)=\(digits)") adds them)"

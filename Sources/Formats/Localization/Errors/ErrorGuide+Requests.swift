@@ -274,7 +274,7 @@ extension ErrorGuide {
             3013, "the load is outdated, and has changed nothing",
             causes: [
                 "The dataset's fields or your rights were changed during the import.",
-                "Another import of the same system has changed the dataset meanwhile.",
+                "Another import of the same system, or of the owner, has committed meanwhile.",
                 "The import has sent nothing for an hour.",
             ],
             remedies: ["Repeat the import."], hint: "repeat the command", overHTTP: "Send the file again."),

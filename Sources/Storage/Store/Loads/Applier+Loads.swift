@@ -7,6 +7,7 @@ import Records
 /// A load from its beginning to its commit, or to its end without one.
 extension Applier {
     /// The same writer's next load of a dataset ends one that has been idle for so long: its client has probably gone.
+    /// One without rows takes no space, and may still wait for its query.
     private static let supersededMilliseconds: Int64 = 60_000
     /// Rows of the database that one entry removes, for a load that is abandoned or an outcome that has expired.
     static let clearedPieces: Int = 256
@@ -64,7 +65,7 @@ extension Applier {
         for (place, other) in staging.enumerated() {
             let idle = entry.time.milliseconds - other.touchedAt.milliseconds
             if place <= staging.count - Limits.stagingLoads
-                || other.dataset == dataset.id && idle > Self.supersededMilliseconds
+                || other.dataset == dataset.id && other.rows > 0 && idle > Self.supersededMilliseconds
             {
                 try abandon(other, at: entry.time, &transaction)
             }
@@ -174,7 +175,7 @@ extension Applier {
             return Rejection(.loadOutdated, text: "the cluster has other batches than were sent")
         }
         guard load.isOvertaken, commit.reliesOnDataset || load.omitsRows else { return nil }
-        return Rejection(.loadOutdated, text: "another import of the same system has changed the dataset meanwhile")
+        return Rejection(.loadOutdated, text: "another import has changed the dataset meanwhile")
     }
 
     private func commit(_ load: inout Load, at entry: LogEntry, _ transaction: inout WriteTransaction)
@@ -190,7 +191,8 @@ extension Applier {
                 mayStart = false
             }
             // Also without rows: this load may have found that the source is back at the stored values.
-            guard other.phase == .staging, other.principal == load.principal else { continue }
+            guard other.phase == .staging, other.principal == load.principal || other.isOwners && load.isOwners
+            else { continue }
             other.isOvertaken = true
             try store(other, &transaction)
         }

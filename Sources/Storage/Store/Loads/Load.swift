@@ -34,7 +34,7 @@ package struct Load: Equatable, Sendable {
     package internal(set) var phase: Phase = .staging
     /// Whether the writer has the owner's rights. Only then do readers wait for it.
     let isOwners: Bool
-    /// Another load of this writer and dataset has committed since this one began.
+    /// Another load of this dataset has committed since this one began: of this writer, or of the owner as this one is.
     var isOvertaken: Bool = false
     var omitsRows: Bool = false
     /// It fills an empty dataset whose indexes are built afterwards. Nobody else reads or writes there meanwhile.
