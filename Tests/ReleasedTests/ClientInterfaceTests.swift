@@ -27,7 +27,7 @@ import Testing
     }
 
     @Test func pythonKeepsItsInterface() throws {
-        #expect(try lost("python", Self.clients + "/Python/kho.py") == [])
+        #expect(try lost("python", Self.clients + "/Python") == [])
     }
 
     @Test(arguments: [
@@ -39,9 +39,13 @@ import Testing
     func aChangeIsFoundAndAnAdditionIsNot(_ part: String, _ replacement: String, _ breaks: Bool) throws {
         let scratch = try TemporaryFolder(prefix: "kho-interface")
         defer { scratch.remove() }
-        let source = try Files.text(Self.clients + "/Python/kho.py")
-        try #require(source.contains(part))
-        try Files.write(source.replacing(part, with: replacement), to: scratch.path + "/kho.py")
-        #expect(try lost("python", scratch.path + "/kho.py").isEmpty != breaks)
+        let folder = Self.clients + "/Python/kho/"
+        let sources = try Files.names(in: folder).filter { $0.hasSuffix(".py") }.map { ($0, try Files.text(folder + $0)) }
+        try #require(sources.contains { $0.1.contains(part) })
+        try FileAccess.makeFolders(scratch.path + "/kho")
+        for (name, source) in sources {
+            try Files.write(source.replacing(part, with: replacement), to: scratch.path + "/kho/" + name)
+        }
+        #expect(try lost("python", scratch.path).isEmpty != breaks)
     }
 }

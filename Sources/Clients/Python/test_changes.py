@@ -5,11 +5,12 @@ import threading
 from unittest import mock
 
 import kho
+from kho import _answers, _attempt, _errors, _frames
 from test_reload import AtANode, text
 
 
 def error(number, kind):
-    return kho._ERROR, struct.pack(">HBBIHHBI", number, kind, 0, 0, 0xFFFF, 0, 0, 0xFFFFFFFF) + bytes(8)
+    return _frames.ERROR, struct.pack(">HBBIHHBI", number, kind, 0, 0, 0xFFFF, 0, 0, 0xFFFFFFFF) + bytes(8)
 
 
 class Scripted(AtANode):
@@ -27,22 +28,22 @@ class Scripted(AtANode):
         return struct.pack(">QQIIQ", self.policy, self.policy, 0, 1, 0)
 
     def answer(self, opcode, stream, body, name):
-        if opcode in (kho._HELLO, kho._BIND):
+        if opcode in (_frames.HELLO, _frames.BIND):
             return super().answer(opcode, stream, body, name)
-        if opcode == kho._PUT:
+        if opcode == _frames.PUT:
             # Sequence number, first field, and the policy index that it was described at.
             self.writes.append(struct.unpack_from(">Q13xH", body, 17) + struct.unpack(">Q", body[-8:]))
-        if opcode in (kho._PUT, kho._SCAN, kho._COUNT, kho._STEWARD) and self.script:
+        if opcode in (_frames.PUT, _frames.SCAN, _frames.COUNT, _frames.STEWARD) and self.script:
             kind, answer = self.script.pop(0)(body)
-        elif opcode in (kho._PUT, kho._BATCH):
-            kind, answer = kho._WRITTEN, self.info() + struct.pack(">Q", 99)
-        elif opcode == kho._OPEN_SESSION:
-            kind, answer = kho._SESSION, struct.pack(">QIQ", 77, 1024, 3_600_000)
-        elif opcode == kho._DESCRIBE:
-            kind, answer = kho._DESCRIPTION, self.description()
+        elif opcode in (_frames.PUT, _frames.BATCH):
+            kind, answer = _frames.WRITTEN, self.info() + struct.pack(">Q", 99)
+        elif opcode == _frames.OPEN_SESSION:
+            kind, answer = _frames.SESSION, struct.pack(">QIQ", 77, 1024, 3_600_000)
+        elif opcode == _frames.DESCRIBE:
+            kind, answer = _frames.DESCRIPTION, self.description()
         else:
             return b""
-        return kho._frame(kind, stream, answer)
+        return _frames.encode_frame(kind, stream, answer)
 
     def description(self):
         self.described += 1
@@ -57,7 +58,7 @@ class Scripted(AtANode):
         table = struct.pack(">HBxiHBxi", 1, 7, 1, 2, 7, 1)
         record = struct.pack(">BBHIQqII", 1, 0, 2, 1, 5, 0, 0, 2) + table + b"ab"
         rows = b"".join(text(key) + struct.pack(">I", len(record)) + record for key in keys)
-        return kho._SCAN_BATCH, self.info() + struct.pack(">I", len(keys)) + rows + bytes((progress,)) + text("t")
+        return _frames.SCAN_BATCH, self.info() + struct.pack(">I", len(keys)) + rows + bytes((progress,)) + text("t")
 
     def put(self):
         return self.client.put("d", "k", {"name": "a"})
@@ -80,10 +81,10 @@ class Changes(Scripted):
 
     def test_a_timeout_keeps_the_reason_that_a_node_gave(self):
         head = struct.pack(">HBBIHHBI", 5001, 9, 1, 0, 0xFFFF, 0, 0, 0xFFFFFFFF)
-        refusal = kho._error(head + text("unavailable") + text("") * 2 + text("run kho cluster upgrade"))
-        step = mock.Mock(side_effect=[refusal, kho._TimedOut(False)])
+        refusal = _answers.decode_error(head + text("unavailable") + text("") * 2 + text("run kho cluster upgrade"))
+        step = mock.Mock(side_effect=[refusal, _errors.TimedOut(False)])
         reason = "deadline; earlier: KHO-5001 .*run kho cluster upgrade"
-        self.assertRaisesRegex(kho.Unavailable, reason, self.client._retry, kho._Attempt(30), step)
+        self.assertRaisesRegex(kho.Unavailable, reason, self.client._retry, _attempt.Attempt(30), step)
 
     def scan(self, second):
         def rest(body):

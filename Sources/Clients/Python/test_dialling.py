@@ -12,6 +12,7 @@ import time
 from unittest import mock
 
 import kho
+from kho import _attempt, _cluster, _connection, _dialling, _frames, _identity, _node_choice, _single_flight
 from test_reload import AtANode
 
 FIRST, SECOND, THIRD = "127.0.0.1", "127.0.0.2", "127.0.0.3"
@@ -90,9 +91,11 @@ class WithNames(AtANode):
 
         def answer(opcode, stream, body, _):
             frame = self.answer(opcode, stream, body, host)
-            if opcode != kho._HELLO:
+            if opcode != _frames.HELLO:
                 return frame
-            return kho._frame(kho._WELCOME, 0, frame[16:-26] + bytes([self.clusters.get(host, 0)]) + bytes(25))
+            return _frames.encode_frame(
+                _frames.WELCOME, 0, frame[16:-26] + bytes([self.clusters.get(host, 0)]) + bytes(25)
+            )
 
         def serve(plain):
             self.accepted[host] += 1
@@ -104,7 +107,7 @@ class WithNames(AtANode):
         # Closing alone leaves it listening while a thread is in `accept`, and a later test may get the same port.
         self.addCleanup(node.server.shutdown, socket.SHUT_RDWR)
         files = "node.crt", "node.key", f"{authority or 'ca'}.crt"
-        node.tls = kho._context(ssl.PROTOCOL_TLS_SERVER, *(self.folder / file for file in files))
+        node.tls = _identity._context(ssl.PROTOCOL_TLS_SERVER, *(self.folder / file for file in files))
         node.tls.verify_mode = ssl.CERT_REQUIRED
         threading.Thread(target=node.accept, daemon=True).start()
 
@@ -116,10 +119,13 @@ class WithNames(AtANode):
 
     def never_overtake(self):
         """Only a failure starts the next attempt, however slow the machine is."""
-        self.enterContext(mock.patch.object(kho, "_STAGGER_SECONDS", 60))
+        self.enterContext(mock.patch.object(_dialling, "_STAGGER_SECONDS", 60))
 
     def clock(self, step=0):
-        return self.enterContext(mock.patch.object(kho, "time", Clock(step)))
+        clock = Clock(step)
+        for module in (_attempt, _cluster, _connection, _dialling, _node_choice, _single_flight):
+            self.enterContext(mock.patch.object(module, "time", clock))
+        return clock
 
     def after(self, owner, method, action):
         """Calls `action` with the method's arguments whenever the method has returned."""
@@ -142,7 +148,7 @@ class WithNames(AtANode):
         """The address of the node that a new connection reaches."""
         if client._cluster._current:
             client._cluster.leave(client._cluster._current)
-        return client._bound(kho._Attempt(20)).principal
+        return client._bound(_attempt.Attempt(20)).principal
 
 
 class Dialling(WithNames):
@@ -170,7 +176,7 @@ class Dialling(WithNames):
         self.node(THIRD, on_accept=lambda: [select.select([listener], [], [], 20) for listener in frozen])
         self.names["a.test"] = [FIRST, SECOND]
         client = self.connect("a.test", THIRD)
-        with mock.patch.object(kho._Race, "fail", autospec=True, side_effect=kho._Race.fail) as fail:
+        with mock.patch.object(_dialling.Race, "fail", autospec=True, side_effect=_dialling.Race.fail) as fail:
             self.assertEqual((client.principal(), fail.call_count), (THIRD, 0))
         self.assertEqual(client._cluster.choice.order()[-1], f"a.test:{self.port}")
         for listener in frozen:
@@ -220,7 +226,7 @@ class Dialling(WithNames):
                 clock.sleep(2)
                 self.answered.set()
 
-        self.after(kho._Lookup, "log_fault", answer_late)
+        self.after(_dialling._Lookup, "log_fault", answer_late)
         self.assertEqual(self.connect("a.test", connect_timeout=1).principal(), FIRST)
         self.assertEqual((self.lookups["a.test"], self.accepted), (1, {FIRST: 1}))
 
@@ -228,7 +234,7 @@ class Dialling(WithNames):
         self.node(FIRST)
         self.node(SECOND)
         client = self.connect("a.test")
-        with mock.patch.object(kho._Lookup, "is_late", False):
+        with mock.patch.object(_dialling._Lookup, "is_late", False):
             for address in FIRST, SECOND:
                 self.names["a.test"] = [address]
                 self.assertEqual(self.again(client), address)
@@ -241,7 +247,7 @@ class Dialling(WithNames):
         self.node(FIRST)
         self.names["a.test"] = [FIRST]
         client = self.connect("a.test")
-        with mock.patch.object(kho._Lookup, "is_late", False):
+        with mock.patch.object(_dialling._Lookup, "is_late", False):
             client.principal()
         self.clusters[FIRST], self.late = 1, {"a.test"}
         client._cluster.leave(client._cluster._current)
@@ -265,7 +271,7 @@ class Dialling(WithNames):
         client = self.connect("a.test")
         self.assertRaises(kho.Unavailable, client._cluster.connection, math.inf)
         self.late.add("a.test")
-        self.after(kho._Lookup, "log_fault", lambda _: clock.sleep(0.1))
+        self.after(_dialling._Lookup, "log_fault", lambda _: clock.sleep(0.1))
         with self.assertRaisesRegex(kho.Unavailable, "lookup of a.test failed"):
             client._cluster.connection(clock.now + 0.05)
 
@@ -306,21 +312,23 @@ class RefusedCertificate(WithNames):
         self.node(FIRST, "other-ca")
         self.node(SECOND)
         clock = self.clock()
-        self.after(kho._Race, "fail", lambda *_: clock.sleep(20))
+        self.after(_dialling.Race, "fail", lambda *_: clock.sleep(20))
         self.assert_cut_short(self.connect(FIRST, SECOND))
 
     def test_a_node_whose_lookup_the_deadline_cuts_short_may_accept_it(self):
         self.node(FIRST, "other-ca")
         self.late.add("a.test")
         clock = self.clock()
-        self.after(kho._Race, "fail", lambda *_: clock.sleep(0.2))
+        self.after(_dialling.Race, "fail", lambda *_: clock.sleep(0.2))
         self.assert_cut_short(self.connect(FIRST, "a.test", deadline=0.1))
 
     def reach_deadline_at_second(self, seconds):
         """A client whose deadline passes this long after it has begun to connect to SECOND, before it polls."""
         self.node(FIRST, "other-ca")
         clock = self.clock()
-        self.after(kho._Race, "_start", lambda _, target, __: target.node.startswith(SECOND) and clock.sleep(seconds))
+        self.after(
+            _dialling.Race, "_start", lambda _, target, __: target.node.startswith(SECOND) and clock.sleep(seconds)
+        )
         return self.connect(FIRST, SECOND, deadline=seconds)
 
     def test_a_node_that_was_dialled_just_before_the_deadline_may_accept_it(self):
@@ -329,7 +337,7 @@ class RefusedCertificate(WithNames):
 
     def test_a_node_whose_connection_was_not_polled_may_accept_it(self):
         listener = self.listen(SECOND)
-        self.after(kho._Handshake, "connect", lambda handshake: select.select([], [handshake.tcp], [], 20))
+        self.after(_dialling.Handshake, "connect", lambda handshake: select.select([], [handshake.tcp], [], 20))
         self.assert_cut_short(self.reach_deadline_at_second(5))
         self.assertTrue(select.select([listener], [], [], 20)[0])
 
@@ -340,7 +348,7 @@ class RefusedCertificate(WithNames):
     def test_the_last_node_may_refuse_it_at_the_deadline(self):
         self.node(FIRST, "other-ca")
         clock = self.clock()
-        self.after(kho._Race, "fail", lambda *_: clock.sleep(20))
+        self.after(_dialling.Race, "fail", lambda *_: clock.sleep(20))
         self.assertRaises(kho.Unauthenticated, self.connect(FIRST).principal)
 
     def test_files_that_were_renewed_meanwhile_are_used(self):
@@ -353,8 +361,8 @@ class RefusedCertificate(WithNames):
 
     def test_a_write_that_was_sent_stays_unknown(self):
         self.node(FIRST, "other-ca")
-        attempt = kho._Attempt(20)
+        attempt = _attempt.Attempt(20)
         attempt.uncertain = True
         with self.assertRaises(kho.OutcomeUnknown) as raised:
-            self.connect(FIRST)._ask(kho._PUT, b"", kho._WRITTEN, attempt, writes=True)
+            self.connect(FIRST)._ask(_frames.PUT, b"", _frames.WRITTEN, attempt, writes=True)
         self.assertIsInstance(raised.exception.__cause__, kho.Unauthenticated)

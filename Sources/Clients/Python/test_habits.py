@@ -8,6 +8,7 @@ import json
 import pickle
 
 import kho
+from kho import _answers
 from test_changes import Scripted
 
 
@@ -53,7 +54,7 @@ class Habits(Scripted):
         self.assertIs(dataset.sharing, kho.Sharing.OPEN)
         self.assertIs(dataset.fields[0].sensitivity, kho.Sensitivity.PUBLIC)
         self.assertEqual((f"{dataset.sharing}", json.dumps(dataset.fields[0].sensitivity)), ("1", "1"))
-        self.assertEqual(kho._member(kho.Sharing, 9), 9)
+        self.assertEqual(_answers._member(kho.Sharing, 9), 9)
 
     def test_quote(self):
         hanoi = datetime.timezone(datetime.timedelta(hours=7))

@@ -1,4 +1,4 @@
-"""The vectors of KHO/1, which every client passes, and what kho.py does without a cluster: `python3 -m unittest`."""
+"""The vectors of KHO/1, which every client passes, and what this one does without a cluster: `python3 -m unittest`."""
 
 import datetime
 import decimal
@@ -11,14 +11,15 @@ import unittest
 from unittest import mock
 
 import kho
+from kho import _answers, _attempt, _checksum, _dialling, _errors, _frames, _records, _requests
 
 VECTORS = pathlib.Path(__file__).resolve().parents[3] / "Tests" / "Vectors"
 OPCODES = {
-    name.removeprefix("_"): getattr(kho, name)
+    name: getattr(_frames, name)
     for name in (
-        "_HELLO _BIND _PING _CANCEL _OPEN_SESSION _DESCRIBE _GET _MULTIGET _SCAN _SCAN_CREDIT _COUNT "
-        "_PUT _UPDATE _DELETE _BATCH _WATCH _CHANGES "
-        "_WELCOME _BOUND _PONG _SESSION _DESCRIPTION _RECORD _RECORDS _SCAN_BATCH _COUNTED _WRITTEN _GOAWAY _ERROR"
+        "HELLO BIND PING CANCEL OPEN_SESSION DESCRIBE GET MULTIGET SCAN SCAN_CREDIT COUNT "
+        "PUT UPDATE DELETE BATCH WATCH CHANGES "
+        "WELCOME BOUND PONG SESSION DESCRIPTION RECORD RECORDS SCAN_BATCH COUNTED WRITTEN GOAWAY ERROR"
     ).split()
 }
 ERRORS = {
@@ -49,13 +50,15 @@ def preamble(value):
     context = [texts.get(name, "").encode() for name in ("purpose", "caseNumber", "endUser")]
     context[1] = context[1] or texts.get("case", "").encode()
     age = said.get("staleMilliseconds")
-    rest = kho._preamble(said.get("dataset", 0), age and age / 1000, said.get("fields"), context)
+    rest = _requests.encode_preamble(said.get("dataset", 0), age and age / 1000, said.get("fields"), context)
     return said["handle"].to_bytes(4, "big") + rest
 
 
 def selection(value):
     said = value.get("selection", {})
-    return kho._selection(said.get("prefix", ""), said.get("from", ""), said.get("to"), said.get("filter", ""))
+    return _requests.encode_selection(
+        said.get("prefix", ""), said.get("from", ""), said.get("to"), said.get("filter", "")
+    )
 
 
 def from_text(text, kind):
@@ -80,11 +83,11 @@ def value_of(said):
 
 def operation(said):
     fields = [
-        (each["id"], *kho._content(value_of(each), each.get("kind", ""), each.get("scale", 0)))
+        (each["id"], *_records.encode_value(value_of(each), each.get("kind", ""), each.get("scale", 0)))
         for each in said.get("fields", [])
     ]
     kind = {"put": 1, "update": 2, "delete": 3, "erase": 4}[said["kind"]]
-    return kho._operation(kind, said["dataset"], said["key"], said.get("condition"), fields)
+    return _requests.encode_operation(kind, said["dataset"], said["key"], said.get("condition"), fields)
 
 
 def write(value):
@@ -102,13 +105,15 @@ def token(value):
 
 
 REQUESTS = {
-    "HELLO": lambda v: kho._hello(v["client"], v["clientVersion"], v["versions"], v["features"], v["frameBytes"]),
+    "HELLO": lambda v: _requests.encode_hello(
+        v["client"], v["clientVersion"], v["versions"], v["features"], v["frameBytes"]
+    ),
     "BIND": token,
     "PING": lambda v: v["number"].to_bytes(8, "big"),
     "CANCEL": lambda v: b"",
     "OPEN_SESSION": lambda v: v["handle"].to_bytes(4, "big"),
     "DESCRIBE": lambda v: preamble(v) + u16(v["code"].encode()) + v["after"].to_bytes(4, "big"),
-    "GET": lambda v: preamble(v) + kho._key(v["key"]),
+    "GET": lambda v: preamble(v) + _requests.encode_key(v["key"]),
     "MULTIGET": lambda v: (
         preamble(v) + len(v["keys"]).to_bytes(2, "big") + b"".join(u16(k.encode()) for k in v["keys"])
     ),
@@ -117,13 +122,15 @@ REQUESTS = {
         + selection(v)
         + struct.pack(">IHH", v["limit"], v["batchRecords"], v["credit"])
         + token(v)
-        + kho._column(v.get("order", ""))
+        + _requests.encode_column(v.get("order", ""))
     ),
     "SCAN_CREDIT": lambda v: v["batches"].to_bytes(2, "big"),
-    "COUNT": lambda v: preamble(v) + selection(v) + token(v) + kho._column(v.get("group", "")),
+    "COUNT": lambda v: preamble(v) + selection(v) + token(v) + _requests.encode_column(v.get("group", "")),
     "WATCH": lambda v: (
         preamble(v)
-        + kho._watch(v["prefix"], v["fromNow"], v["waitMilliseconds"], v["rows"], bytes.fromhex(v["position"]))
+        + _requests.encode_watch(
+            v["prefix"], v["fromNow"], v["waitMilliseconds"], v["rows"], bytes.fromhex(v["position"])
+        )
     ),
     "PUT": write,
     "UPDATE": write,
@@ -137,7 +144,7 @@ REQUESTS = {
 
 def info(data):
     names = "appliedIndex", "policyIndex", "stalenessMilliseconds", "schemaVersion", "disclosure"
-    return {name: value for name, value in zip(names, kho._Info.decoded(data), strict=True) if value}
+    return {name: value for name, value in zip(names, _answers.Info.decoded(data), strict=True) if value}
 
 
 def record_bytes(data, found):
@@ -145,32 +152,32 @@ def record_bytes(data, found):
 
 
 def record(data):
-    return {"info": info(data), "record": record_bytes(data, kho._found(data, 32)[0])}
+    return {"info": info(data), "record": record_bytes(data, _answers.decode_found(data, 32)[0])}
 
 
 def records(data):
     found, place = [], 34
     for _ in range(int.from_bytes(data[32:34], "big")):
-        one, place = kho._found(data, place)
+        one, place = _answers.decode_found(data, place)
         found.append(record_bytes(data, one))
     return {"info": info(data), "records": found}
 
 
 def scan_batch(data):
-    batch = kho._Batch.decoded(data)
+    batch = _answers.Batch.decoded(data)
     rows = [{"key": key.decode(), "record": data[start:end].hex()} for key, start, end in batch.rows]
     progress = ("more", "complete", "paused")[batch.progress]
     return {"info": info(data), "rows": rows, "progress": progress, "token": batch.token.hex()}
 
 
 def changes(data):
-    _, begins, found, whole, position = kho._changes(data)
+    _, begins, found, whole, position = _answers.decode_changes(data)
     rows = [{"key": key, "record": record_bytes(data, place)} for key, place in found]
     return {"info": info(data), "begins": begins, "rows": rows, "whole": whole, "position": position.hex()}
 
 
 def welcome(data):
-    said = kho._Welcome.decoded(data)
+    said = _answers.Welcome.decoded(data)
     value = {
         "version": said.version,
         "features": said.features,
@@ -187,7 +194,7 @@ def welcome(data):
 
 
 def description(data):
-    _, datasets, more = kho._description(data)
+    _, datasets, more = _answers.decode_description(data)
     return {"info": info(data), "datasets": [dataset(each) for each in datasets], "more": more}
 
 
@@ -207,7 +214,7 @@ def dataset(seen):
 
 
 def error(data):
-    said = kho._error(data)
+    said = _answers.decode_error(data)
     value = {"number": said.number, "english": said.args[0], "vietnamese": said.vietnamese, "retry": said._retry}
     value["retryAfterMilliseconds"] = round(said._retry_after * 1000)
     for name in ("operation", "field", "rule", "position"):
@@ -217,27 +224,27 @@ def error(data):
 
 
 def counted(data):
-    _, total, rest, groups = kho._counted(data, True)
+    _, total, rest, groups = _answers.decode_counted(data, True)
     value = {"info": info(data), "records": total, "token": rest.hex()}
     groups = [({"date": str(one)} if isinstance(one, datetime.date) else one, count) for one, count in groups]
     return value | ({"groups": [{"value": one, "records": count} for one, count in groups]} if groups else {})
 
 
 def bound(data):
-    body = kho._Body(data)
+    body = _answers.Body(data)
     return {"handle": body.number(4), "principal": body.text()}
 
 
 def session(data):
-    body = kho._Body(data)
+    body = _answers.Body(data)
     return {"session": body.number(8), "answers": body.number(4), "idleMilliseconds": body.number(8)}
 
 
 ANSWERS = {
     "WELCOME": welcome,
     "BOUND": bound,
-    "PONG": lambda data: {"number": kho._Body(data).number(8)},
-    "GOAWAY": lambda data: {"reason": kho._Body(data).number(2)},
+    "PONG": lambda data: {"number": _answers.Body(data).number(8)},
+    "GOAWAY": lambda data: {"reason": _answers.Body(data).number(2)},
     "SESSION": session,
     "DESCRIPTION": description,
     "RECORD": record,
@@ -283,7 +290,7 @@ class Vectors(unittest.TestCase):
             for vector in vectors(name):
                 opcode, data = vector["opcode"], bytes.fromhex(vector["hex"])
                 with self.subTest(vector["description"]):
-                    splitter = kho._Splitter()
+                    splitter = _frames.Splitter()
                     splitter.bytes_max = 8 << 20
                     splitter.feed(data)
                     number, flags, stream, body = splitter.next()
@@ -293,7 +300,7 @@ class Vectors(unittest.TestCase):
                     if opcode in ANSWERS:
                         self.assertEqual(ANSWERS[opcode](body), expected(opcode, vector["value"]))
                     elif "trailingBytes" not in vector and not flags:
-                        made = kho._frame(number, stream, REQUESTS[opcode](vector["value"]))
+                        made = _frames.encode_frame(number, stream, REQUESTS[opcode](vector["value"]))
                         self.assertEqual(made.hex(), vector["hex"])
                     count += 1
         self.assertGreater(count, 50)
@@ -303,7 +310,7 @@ class Vectors(unittest.TestCase):
         for vector in vectors("malformed"):
             data = bytes.fromhex(vector["hex"])
             with self.subTest(vector["description"]):
-                splitter = kho._Splitter()
+                splitter = _frames.Splitter()
                 splitter.bytes_max = 8 << 20
                 splitter.feed(data)
                 try:
@@ -317,7 +324,7 @@ class Vectors(unittest.TestCase):
                     else:
                         # A request, which a client does not read.
                         continue
-                except kho._Violation as violation:
+                except _errors.Violation as violation:
                     found = next(name for name, number in ERRORS.items() if number == violation.number)
                 self.assertEqual(found, vector["error"])
                 seen.add(found)
@@ -328,7 +335,9 @@ class Vectors(unittest.TestCase):
             with self.subTest(vector["description"]):
                 data = bytes.fromhex(vector["hex"])
                 names = {each["id"]: str(each["id"]) for each in vector["fields"]}
-                found = kho._record(vector["key"].encode(), data, 0, len(data), names, dict.fromkeys(names.values()))
+                found = _records.decode_record(
+                    vector["key"].encode(), data, 0, len(data), names, dict.fromkeys(names.values())
+                )
                 self.assertEqual(found, {str(each["id"]): value_of(each) for each in vector["fields"]})
                 self.assertEqual((found.key, found.index), (vector["key"], vector["modifiedAt"]))
                 if found.index:
@@ -341,7 +350,7 @@ class Vectors(unittest.TestCase):
             lines = [line.split("#")[0].strip() for line in script.read_text(encoding="utf-8").splitlines()]
             lines = [line for line in lines if line]
             self.assertEqual(lines.pop(0), "client")
-            state = kho._State()
+            state = _frames.State()
             for line in lines:
                 with self.subTest(script.name, line=line):
                     self.follow(state, *(part.split() for part in f"{line} → ".split("→")[:2]))
@@ -360,14 +369,14 @@ class Vectors(unittest.TestCase):
             opcode = OPCODES[words[1]] if words[1] in OPCODES else int(words[1], 16)
             try:
                 found = [state.receive(opcode, int(words[3], 16) if len(words) > 3 else 0, int(words[2]))]
-            except kho._Violation as violation:
+            except _errors.Violation as violation:
                 found = ["violation", next(name for name, number in ERRORS.items() if number == violation.number)]
             self.assertEqual(found, answer)
 
 
 class Checksums(unittest.TestCase):
     def test_of_any_length(self):
-        self.assertEqual(kho._crc32c(b"123456789"), 0xE3069283)
+        self.assertEqual(_checksum.crc32c(b"123456789"), 0xE3069283)
         seed = int.from_bytes(os.urandom(4), "big")
         print("seed", seed)
         chance = random.Random(seed)
@@ -375,18 +384,20 @@ class Checksums(unittest.TestCase):
             data = chance.randbytes(length)
             register = 0xFFFFFFFF
             for byte in data:
-                register = kho._BYTE[(register ^ byte) & 255] ^ register >> 8
-            self.assertEqual(kho._crc32c(data), register ^ 0xFFFFFFFF, f"{length} bytes")
+                register ^= byte
+                for _ in range(8):
+                    register = register >> 1 ^ (0x82F63B78 if register & 1 else 0)
+            self.assertEqual(_checksum.crc32c(data), register ^ 0xFFFFFFFF, f"{length} bytes")
             cut = chance.randrange(length + 1)
-            self.assertEqual(kho._crc32c(data[cut:], kho._crc32c(data[:cut])), register ^ 0xFFFFFFFF)
+            self.assertEqual(_checksum.crc32c(data[cut:], _checksum.crc32c(data[:cut])), register ^ 0xFFFFFFFF)
 
 
 class Callers(unittest.TestCase):
     def test_an_agreement_out_of_force_is_named(self):
         def refusal(rest):
             caller = kho.Caller(mock.Mock(), b"", (b"", b"", b""))
-            caller._ask = lambda *_: bytes(kho._Info.SIZE + 3) + rest
-            caller._bound = lambda _: kho._Route(None, 1, "consumer/a/b")
+            caller._ask = lambda *_: bytes(_answers.Info.SIZE + 3) + rest
+            caller._bound = lambda _: _attempt.Route(None, 1, "consumer/a/b")
             self.assertEqual(caller.describe("d", deadline=1), [])
             with self.assertRaises(kho.Denied) as raised:
                 caller._newest("d", None, None)
@@ -410,30 +421,34 @@ class Arguments(unittest.TestCase):
             call(*arguments, **named)
 
     def test_values(self):
-        self.refused("time zone", kho._content, datetime.datetime(2026, 1, 1), "timestamp", 0)
-        self.refused("range", kho._content, 1 << 63, "int64", 0)
-        self.refused("range", kho._content, decimal.Decimal("1e30"), "decimal", 2)
-        self.refused("withheld", kho._content, kho.WITHHELD, "string", 0)
-        self.refused("surrogate", kho._content, "\ud800", "string", 0)
-        self.refused("type set", kho._content, set(), "list", 0)
-        self.refused("each a text", kho._content, ["a", 1], "list", 0)
+        self.refused("time zone", _records.encode_value, datetime.datetime(2026, 1, 1), "timestamp", 0)
+        self.refused("range", _records.encode_value, 1 << 63, "int64", 0)
+        self.refused("range", _records.encode_value, decimal.Decimal("1e30"), "decimal", 2)
+        self.refused("withheld", _records.encode_value, kho.WITHHELD, "string", 0)
+        self.refused("surrogate", _records.encode_value, "\ud800", "string", 0)
+        self.refused("type set", _records.encode_value, set(), "list", 0)
+        self.refused("each a text", _records.encode_value, ["a", 1], "list", 0)
         # More places than the field has: what it is, for the node to judge. Zeros at the end are no places.
-        self.assertEqual(kho._content(decimal.Decimal("1.500"), "decimal", 2), (4, b"\2" + (150).to_bytes(8, "big")))
-        self.assertEqual(kho._content(decimal.Decimal("1.005"), "decimal", 2), (4, b"\3" + (1005).to_bytes(8, "big")))
-        self.assertEqual(kho._content(decimal.Decimal("0e99"), "decimal", 2), (4, b"\2" + bytes(8)))
-        self.assertEqual(kho._content(7, "decimal", 1), (4, b"\1" + (70).to_bytes(8, "big")))
+        self.assertEqual(
+            _records.encode_value(decimal.Decimal("1.500"), "decimal", 2), (4, b"\2" + (150).to_bytes(8, "big"))
+        )
+        self.assertEqual(
+            _records.encode_value(decimal.Decimal("1.005"), "decimal", 2), (4, b"\3" + (1005).to_bytes(8, "big"))
+        )
+        self.assertEqual(_records.encode_value(decimal.Decimal("0e99"), "decimal", 2), (4, b"\2" + bytes(8)))
+        self.assertEqual(_records.encode_value(7, "decimal", 1), (4, b"\1" + (70).to_bytes(8, "big")))
         # Typed with marks of their own, as some keyboards do.
-        self.assertEqual(kho._key("Ba\u0306\u0301c"), u16("Bắc".encode()))
+        self.assertEqual(_requests.encode_key("Ba\u0306\u0301c"), u16("Bắc".encode()))
 
     def test_places(self):
-        self.refused("508 bytes; at most 507", kho._key, "k" * 508)
-        self.refused("at least one byte", kho._key, "")
-        self.refused("host:port", kho._address, "localhost")
-        self.refused("host:port", kho._address, "localhost:99999")
-        self.assertEqual(kho._address("[::1]:7400"), ("::1", 7400))
-        self.refused("'absent'", kho._operation, 1, 1, "k", "maybe", [])
-        self.refused("'absent'", kho._operation, 1, 1, "k", True, [])
-        self.refused("seconds", kho._preamble, 1, 0)
+        self.refused("508 bytes; at most 507", _requests.encode_key, "k" * 508)
+        self.refused("at least one byte", _requests.encode_key, "")
+        self.refused("host:port", _dialling.split_address, "localhost")
+        self.refused("host:port", _dialling.split_address, "localhost:99999")
+        self.assertEqual(_dialling.split_address("[::1]:7400"), ("::1", 7400))
+        self.refused("'absent'", _requests.encode_operation, 1, 1, "k", "maybe", [])
+        self.refused("'absent'", _requests.encode_operation, 1, 1, "k", True, [])
+        self.refused("seconds", _requests.encode_preamble, 1, 0)
 
     def test_files(self):
         files = {"certificate": "no-such.crt", "key": "no-such.key", "authority": "no-such-ca.crt"}

@@ -3,6 +3,7 @@
 import struct
 
 import kho
+from kho import _frames
 from test_changes import Scripted, error
 from test_reload import text
 
@@ -16,7 +17,7 @@ class PausedField(Scripted):
         return super().description() + bytes(6) + paused
 
     def test_a_read_names_the_pause_until_it_ends(self):
-        refusal = kho._ERROR, error(2005, 3)[1][:-2] + text("until 2099")
+        refusal = _frames.ERROR, error(2005, 3)[1][:-2] + text("until 2099")
         # The node is asked, so that it logs the refusal. If it answers, the field is still not taken for null.
         self.script = [lambda _: refusal, lambda _: self.batch(["k"], 1)]
         for _ in range(2):

@@ -10,19 +10,20 @@ import threading
 import unittest
 
 import kho
+from kho import _attempt, _frames, _identity, _requests
 
 REVOKED = "this certificate of a/s was revoked; use the one that was issued later"
 
 
 def text(value):
-    return kho._bytes16(value.encode())
+    return _requests.bytes16(value.encode())
 
 
 class AtANode(unittest.TestCase):
     """A client, and a node that `answer` speaks for."""
 
     settings = {}
-    features = kho._FEATURES
+    features = _frames.FEATURES
 
     @classmethod
     def setUpClass(cls):
@@ -47,7 +48,9 @@ class AtANode(unittest.TestCase):
 
     def setUp(self):
         self.revoked = None
-        self.tls = kho._context(ssl.PROTOCOL_TLS_SERVER, *(self.folder / f for f in ("node.crt", "node.key", "ca.crt")))
+        self.tls = _identity._context(
+            ssl.PROTOCOL_TLS_SERVER, *(self.folder / f for f in ("node.crt", "node.key", "ca.crt"))
+        )
         self.tls.verify_mode = ssl.CERT_REQUIRED
         self.server = self.enterContext(socket.create_server(("127.0.0.1", 0)))
         threading.Thread(target=self.accept, daemon=True).start()
@@ -68,7 +71,7 @@ class AtANode(unittest.TestCase):
         """Binds the common name of the client's certificate."""
         try:
             with self.tls.wrap_socket(plain, server_side=True) as tls:
-                name, splitter = tls.getpeercert()["subject"][0][0][1], kho._Splitter()
+                name, splitter = tls.getpeercert()["subject"][0][0][1], _frames.Splitter()
                 while data := tls.recv(1 << 16):
                     splitter.feed(data)
                     while frame := splitter.next():
@@ -77,13 +80,15 @@ class AtANode(unittest.TestCase):
             pass
 
     def answer(self, opcode, stream, body, name):
-        if opcode == kho._HELLO:
+        if opcode == _frames.HELLO:
             limits = struct.pack(">BQIII", 1, self.features, 1 << 20, 64, 64)
-            return kho._frame(kho._WELCOME, 0, limits + text("n1") + text("1") + text("test") + bytes(26))
+            return _frames.encode_frame(_frames.WELCOME, 0, limits + text("n1") + text("1") + text("test") + bytes(26))
         if name == self.revoked:
             head = struct.pack(">HBBIHHBI", 2001, 2, 0, 0, 0xFFFF, 0, 0, 0xFFFFFFFF)
-            return kho._frame(kho._ERROR, stream, head + text("unknown") + text("") + text("") + text(REVOKED))
-        return kho._frame(kho._BOUND, stream, b"\0\0\0\1" + text(name))
+            return _frames.encode_frame(
+                _frames.ERROR, stream, head + text("unknown") + text("") + text("") + text(REVOKED)
+            )
+        return _frames.encode_frame(_frames.BOUND, stream, b"\0\0\0\1" + text(name))
 
     def install(self, holder, key=None, authorities=("ca",), missing=0):
         (self.folder / "own.crt").write_bytes((self.folder / f"{holder}.crt").read_bytes())
@@ -97,7 +102,7 @@ class Reload(AtANode):
         """Whose certificate the node sees. `reloads`: it is time to read the files."""
         if reloads:
             self.client._cluster._reload_at = 0
-        return self.client._bound(kho._Attempt(seconds))[2]
+        return self.client._bound(_attempt.Attempt(seconds))[2]
 
     def test_files_that_do_not_fit_never_replace_good_ones(self):
         cluster = self.client._cluster

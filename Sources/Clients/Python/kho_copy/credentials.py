@@ -1,6 +1,7 @@
 """Where kho-copy connects, and as whom."""
 
 import kho
+from kho import _contexts
 
 from .messages import Exit, Failure, wordings
 
@@ -15,7 +16,7 @@ class Credentials:
         try:
             self._settings = kho.context(context)
             #: The context's name; None if the settings come from elsewhere.
-            self.context = kho._chosen_context(context)[0]
+            self.context = _contexts._chosen_context(context)[0]
         except kho.Invalid as error:
             raise Failure(Exit.CONFIGURATION, error.args[0], error.vietnamese) from None
         self._path = token_file

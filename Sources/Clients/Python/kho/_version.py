@@ -1,0 +1,3 @@
+"""The version of Kho that this client comes with."""
+
+__version__ = "0.9.0"
