@@ -9,8 +9,8 @@ struct ClosedFiles {
 
     private var disk: any Disk { options.disk }
     private static let pieceBytes = 256 << 10
-    /// The highest of zlib's fast levels: the node serves clients meanwhile.
-    private static let level: Int32 = 3
+    /// The node serves clients meanwhile.
+    private static let level: UInt32 = 2
 
     private func path(_ file: LogFile, compressed: Bool) -> String {
         options.folder + "/" + LogFile(log: file.log, number: file.number, isCompressed: compressed).name
@@ -111,19 +111,16 @@ struct ClosedFiles {
 
     /// Returns the bytes written.
     private func deflate(_ lines: LogFileReader, into out: any OpenFile) throws(DiskError) -> Int {
-        var stream: ZlibStream = .init(deflating: .gzip, level: Self.level)
+        var stream = GzipDeflater(level: Self.level)
         var (input, hasMore, written): ([UInt8], Bool, Int) = ([], true, 0)
-        while true {
+        while hasMore {
             guard !isCancelled() else { throw DiskError("write", out.path, ECANCELED) }
+            input.removeAll(keepingCapacity: true)
             while hasMore, input.count < Self.pieceBytes { hasMore = try lines.next { input += $0 } != nil }
-            var (rest, piece): (ArraySlice<UInt8>, [UInt8]) = (input[...], [])
-            let step: ZlibStream.Step = stream.step(
-                &rest, appendingTo: &piece, bytesMax: Self.pieceBytes, isLast: !hasMore)
-            invariant(step.outcome != .stalled, "deflate makes no progress")
-            input = Array(rest)
+            let piece = stream.write(input, isLast: !hasMore)
             try out.write(piece, at: written)
             written += piece.count
-            if step.outcome == .ended { return written }
         }
+        return written
     }
 }
