@@ -40,7 +40,9 @@ import Testing
         let scratch = try TemporaryFolder(prefix: "kho-interface")
         defer { scratch.remove() }
         let folder = Self.clients + "/Python/kho/"
-        let sources = try Files.names(in: folder).filter { $0.hasSuffix(".py") }.map { ($0, try Files.text(folder + $0)) }
+        let sources = try Files.names(in: folder).filter { $0.hasSuffix(".py") }.map {
+            ($0, try Files.text(folder + $0))
+        }
         try #require(sources.contains { $0.1.contains(part) })
         try FileAccess.makeFolders(scratch.path + "/kho")
         for (name, source) in sources {

@@ -136,7 +136,9 @@ package struct DatabaseSource: Sendable {
         while status >= 0, try statement.fetch() {
             var name: [UInt8] = []
             _ = try statement.append(3, as: .utf8, to: &name)
-            let index = columns.firstIndex { name.elementsEqual(($0.baseName.isEmpty ? $0.typed.name : $0.baseName).utf8) }
+            let index = columns.firstIndex {
+                name.elementsEqual(($0.baseName.isEmpty ? $0.typed.name : $0.baseName).utf8)
+            }
             guard let index else { return [] }
             key.append(index)
         }
@@ -144,7 +146,9 @@ package struct DatabaseSource: Sendable {
     }
 
     /// Gives the value at the end of the bytes its notation.
-    private static func convert(_ bytes: inout [UInt8], from start: Int, _ form: ODBCHandle.Form, _ column: SourceColumn) {
+    private static func convert(
+        _ bytes: inout [UInt8], from start: Int, _ form: ODBCHandle.Form, _ column: SourceColumn
+    ) {
         if form != .utf8 {
             let text: String? = bytes[start...].withUnsafeBytes { value in
                 switch form {

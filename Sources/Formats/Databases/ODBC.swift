@@ -15,8 +15,7 @@ struct ODBC: Sendable {
     let disconnect: @convention(c) (Handle) -> Int16
     let endTransaction: @convention(c) (Int16, Handle, Int16) -> Int16
     let information: @convention(c) (Handle, UInt16, Out<CChar>, Int16, Out<Int16>) -> Int16
-    let diagnosis:
-        @convention(c) (Int16, Handle, Int16, Out<CChar>, Out<Int32>, Out<CChar>, Int16, Out<Int16>) -> Int16
+    let diagnosis: @convention(c) (Int16, Handle, Int16, Out<CChar>, Out<Int32>, Out<CChar>, Int16, Out<Int16>) -> Int16
     let prepare: @convention(c) (Handle, Text, Int32) -> Int16
     let execute: @convention(c) (Handle) -> Int16
     let executeDirectly: @convention(c) (Handle, Text, Int32) -> Int16

@@ -161,7 +161,8 @@ package struct RejectGroups: Equatable, Sendable {
             groups[position].records += 1
         } else if groups.count < Self.groupsMax {
             groups.append(
-                Group(column: reject.column, message: message, records: 1, firstLine: reject.line, firstKey: reject.key))
+                Group(column: reject.column, message: message, records: 1, firstLine: reject.line, firstKey: reject.key)
+            )
         } else {
             others += 1
         }

@@ -108,9 +108,12 @@ package struct OpenedFile {
     ///
     /// - Parameter load: it has begun before the query; nil for a dry run.
     package init(
-        _ table: TypedTable, _ reading: TypedReading, for dataset: DatasetDescription, isWhole: Bool, in load: RunningLoad?
+        _ table: TypedTable, _ reading: TypedReading, for dataset: DatasetDescription, isWhole: Bool,
+        in load: RunningLoad?
     ) throws(FileRefusal) {
-        let (records, keys) = try reading.records(of: table, requiresAll: dataset.takesWholeRecords(isWhole))
+        let (records, keys) = try reading.records(
+            of: table, requiresAll: dataset.takesWholeRecords(isWhole),
+            keyDigits: dataset.importTerms?.digits.whole ?? 0)
         (self.records, self.keys, lastLine) = (records, keys, table.rowCount)
         lacksKeys = table.rowCount > 0 && keys.count == 0
         queriedAfter = load?.number

@@ -14,7 +14,9 @@ final class Repository {
         home = try TemporaryFolder(prefix: "kho-source")
         program = try BuiltPrograms.folder + "/kho"
         // Neither the zone nor the locale of the machine may change a value.
-        environment = ["HOME": home.path, "TZ": "America/St_Johns", "LANG": "vi_VN", "KHO_UNTRANSLATED": home.path + "/new"]
+        environment = [
+            "HOME": home.path, "TZ": "America/St_Johns", "LANG": "vi_VN", "KHO_UNTRANSLATED": home.path + "/new",
+        ]
         let isStarted = try (0..<5).contains { _ in
             FileAccess.removeTree(home.path + "/data")
             return try run(["start", home.path + "/data", "--port", "\(Self.port())", "--background"]).status == 0
@@ -44,11 +46,11 @@ final class Repository {
         return result
     }
 
-    /// Applies the dataset that is proposed for the source, and returns its file.
+    /// Applies the dataset that is proposed for the source, and returns the proposal.
     @discardableResult
-    func create(_ code: String, _ source: [String]) throws -> String {
-        let proposal = try succeed(["dataset", "infer", "--code", code] + source).output
-        try Files.write(proposal, to: home.path + "/dataset.yaml")
+    func create(_ code: String, _ source: [String]) throws -> CommandResult {
+        let proposal = try succeed(["dataset", "infer", "--code", code] + source)
+        try Files.write(proposal.output, to: home.path + "/dataset.yaml")
         try succeed(["apply", "-f", home.path + "/dataset.yaml"])
         return proposal
     }

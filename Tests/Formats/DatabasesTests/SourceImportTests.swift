@@ -18,7 +18,7 @@ import Testing
     private func register(_ product: TestDatabase.Product) throws -> (Repository, TestDatabase) {
         let (kho, database) = (try Repository(), try TestDatabase(product))
         try database.sql(Self.table)
-        #expect(try kho.create("ho", database.options + ["--table", "ho"]).contains("keyFrom: [ma_xa, nam]"))
+        #expect(try kho.create("ho", database.options + ["--table", "ho"]).output.contains("keyFrom: [ma_xa, nam]"))
         try #require(try kho.load("ho", database.options + ["--table", "ho"]).status == 0)
         return (kho, database)
     }
@@ -53,6 +53,23 @@ import Testing
         #expect(try names(kho) == ["Dung", "Bình"])
     }
 
+    @Test func numbersBecomeCodesOnlyByAnOption() throws {
+        let (kho, database) = try register(.sqlite)
+        try database.sql("CREATE TABLE so AS SELECT CAST(MaXa AS int) AS MaXa, nam, ten FROM ho")
+        let source = database.options + ["--table", "so"] + Self.mirror
+        let before = try kho.records("ho")
+        #expect(try kho.load("ho", source).errors.contains("--digits MaXa=LENGTH"))
+        #expect(try kho.load("ho", source + ["--digits", "MaXa=5"]).status == 0)
+        #expect(try kho.records("ho") == before)
+
+        func communes(_ table: String) -> [String] {
+            database.options + ["--query", "SELECT MaXa, ten FROM \(table) WHERE nam = 2026"]
+        }
+        try kho.create("xa", communes("ho") + ["--key-columns", "MaXa"])
+        #expect(try kho.load("xa", communes("ho")).status == 0)
+        #expect(try kho.load("xa", communes("so")).errors.contains("--digits MaXa=LENGTH"))
+    }
+
     @Test func aQueryWithoutAKeyNamesTheOptionForIt() throws {
         let (kho, database) = try register(.sqlite)
         let source = database.options + ["--query", "SELECT 'H' || nam AS so, ten FROM ho"]
@@ -69,7 +86,7 @@ import Testing
         let (kho, database) = try register(product)
         let failing = """
             WITH RECURSIVE r (n) AS (SELECT 1 UNION ALL SELECT n + 1 FROM r WHERE n < 5000)
-            SELECT '1' AS ma_xa, n AS nam, abs(CASE n WHEN 5000 THEN -9223372036854775807 - 1 ELSE n END) AS ten FROM r
+            SELECT '1' AS ma_xa, abs(CASE n WHEN 5000 THEN -9223372036854775807 - 1 ELSE n END) AS nam, 'x' AS ten FROM r
             """
         for (query, status) in [(failing, 1), ("DELETE FROM ho", 64), ("DELETE FROM ho RETURNING *", nil)] {
             let result = try kho.load("ho", database.options + ["--query", query] + Self.mirror)
@@ -92,7 +109,9 @@ import Testing
     private func hold(_ database: TestDatabase) async throws -> ChildProcess {
         let lock = ["-XAth", database.folder.path, "-U", "root", "postgres", "-c", "SELECT pg_advisory_lock(1)"]
         let holder = try ChildProcess("/usr/bin/psql", lock + ["-c", #"\! sleep 600"#])
-        try await until("the lock is taken") { try database.sql("SELECT count(*) FROM pg_locks WHERE objid = 1") == "1\n" }
+        try await until("the lock is taken") {
+            try database.sql("SELECT count(*) FROM pg_locks WHERE objid = 1") == "1\n"
+        }
         return holder
     }
 
@@ -111,7 +130,8 @@ import Testing
         let holder = try await hold(database)
         defer { kill(-holder.pid, SIGKILL) }
         for signal in [SIGINT, SIGTERM, nil, SIGKILL] {
-            let run = try kho.begin("ho", database.options + Self.waiting(before: 2_500) + ["--timeout", signal == nil ? "3s" : "60s"])
+            let run = try kho.begin(
+                "ho", database.options + Self.waiting(before: 2_500) + ["--timeout", signal == nil ? "3s" : "60s"])
             let process = try await waiter(in: database)
             if let signal { kill(process, signal) }
             #expect(run.wait(atMostMilliseconds: 60_000).map { $0 != 0 } == true)
@@ -153,7 +173,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ("ho-tich", "ho-tich"), ("DSN=a; pwd = {b;}}c} ;UID=d", "DSN=a;UID=d"), ("Driver={A B};Password=b", "Driver={A B}"),
+        ("ho-tich", "ho-tich"), ("DSN=a; pwd = {b;}}c} ;UID=d", "DSN=a;UID=d"),
+        ("Driver={A B};Password=b", "Driver={A B}"),
         ("postgresql://a:b@c/d", nil), ("a/b@c", nil), ("DSN=a;PWD=b;c", nil), ("PWD=b", nil),
         ("DSN=a;pqopt={password=b}", "DSN=a"),
     ])

@@ -11,9 +11,11 @@ import Testing
     private func read(_ database: TestDatabase, good: String, bad: String) throws -> (String, [String], [String]) {
         let (kho, source) = (try Repository(), database.options + ["--table", "t"])
         try database.sql(good)
-        let kinds = try kho.create("t", source).matches(of: /- \{.*kind: (\w+)/).map(\.1).joined(separator: " ")
+        let proposal = try kho.create("t", source)
+        let kinds = proposal.output.matches(of: /- \{.*kind: (\w+)/).map(\.1).joined(separator: " ")
+        let digits = proposal.errors.matches(of: /--digits (\S+)/).flatMap { ["--digits", String($0.1)] }
         try database.sql(bad)
-        let result = try kho.load("t", source + ["--rejects", kho.home.path + "/rejects.csv"])
+        let result = try kho.load("t", source + digits + ["--rejects", kho.home.path + "/rejects.csv"])
         try #require(result.status == 65, "\(result.errors)")
         let rejects = try Files.text(kho.home.path + "/rejects.csv").split(separator: "\r\n").dropFirst().map { line in
             let cells = line.split(separator: ",")
@@ -55,7 +57,9 @@ import Testing
                 INSERT INTO t (id, s, a) VALUES (10, repeat('x', 3000000), '{NULL}')
                 """)
         #expect(
-            kinds == "int64 decimal string double double bool date timestamp timestamp bytes string string list string decimal")
+            kinds
+                == "int64 decimal string double double bool date timestamp timestamp bytes string string list string decimal"
+        )
         expect(
             records,
             #"""

@@ -32,7 +32,9 @@ final class TestDatabase {
                 [Self.postgres + "postgres", "-D", data, "-k", folder.path, "-h", "", "-F"]
                 + ["-c", "TimeZone=Asia/Kathmandu", "-c", "DateStyle=German", "-c", "extra_float_digits=-5"]
         } else {
-            setup = ["mariadb-install-db", "--no-defaults", "--datadir=\(data)", "--auth-root-authentication-method=normal"]
+            setup = [
+                "mariadb-install-db", "--no-defaults", "--datadir=\(data)", "--auth-root-authentication-method=normal",
+            ]
             start =
                 ["/usr/sbin/mariadbd", "--no-defaults", "--datadir=\(data)", "--socket=\(folder.path)/socket"]
                 + ["--skip-networking", "--default-time-zone=-03:30", "--sql-mode="]

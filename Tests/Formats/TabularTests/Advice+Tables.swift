@@ -19,8 +19,10 @@ extension Advice {
             "for a list of one column", "ma^ten\nA1^An\nA2^Ba\n",
             ["--separator '^'": "A1 An; A2 Ba", "--separator comma": "A1^An A1^An; A2^Ba A2^Ba"]),
         infer(
-            "if it is a record", "Xã,Rừng,Lúa\nCả,ít,ít\nAn,15,7\nBa,16,9\n", ["--header 1": "Cả ít ít; An 15 7; Ba 16 9"]),
-        infer("takes these names", "x,y\nA1,An\nA2,Ba\n", given: "--key-columns z", ["--key-columns <y>": "An A1; Ba A2"]),
+            "if it is a record", "Xã,Rừng,Lúa\nCả,ít,ít\nAn,15,7\nBa,16,9\n",
+            ["--header 1": "Cả ít ít; An 15 7; Ba 16 9"]),
+        infer(
+            "takes these names", "x,y\nA1,An\nA2,Ba\n", given: "--key-columns z", ["--key-columns <y>": "An A1; Ba A2"]),
         read("the header above", "DANH SÁCH\nma,ten\nA,An\n", ["--header <2>": "A An"]),
         read("if it is no record", "A1,An,5\nma,ten,so\nA2,Ba,7\n", ["--header 2": "A2 Ba 7"]),
         read("from here on", "ma,ten\nA,An\nma,so\nB,7\n", ["--header 3": "B 7"]),

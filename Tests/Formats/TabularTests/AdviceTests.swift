@@ -22,7 +22,9 @@ import Testing
     /// Beginnings of texts whose options say nothing of how a file is read. DatabasesTests follow the last ones.
     private static let unrelated: [String] = [
         "kho delete ", "--format csv, jsonl or xlsx", "The agency that kho start", "add --context", "--context",
-        "the interrupted export had", "to write every row", "name a column so", "--source", "--fill cannot be combined",
+        "the interrupted export had", "to write every row", "name a column so", "pad them to",
+        "These numbers may have lost",
+        "--source", "--fill cannot be combined",
     ]
 
     /// The options of a way, each with the text that the message must have for it.
@@ -70,7 +72,7 @@ import Testing
                 && !Self.unrelated.contains(where: literal.pieces[0].hasPrefix)
         }
         #expect(texts.count > 60)
-        #expect(all.count - texts.count == 26, "follow the new advice in a test with a cluster, then count it here")
+        #expect(all.count - texts.count == 28, "follow the new advice in a test with a cluster, then count it here")
         // A text that the sources have twice needs two cases.
         for text in texts {
             let needed: Int = texts.count { $0.pieces == text.pieces }

@@ -119,7 +119,8 @@ struct RecordComparison: Sendable {
         let old = stored.map { value(of: field, in: $0) } ?? .null
         guard old != new else { return false }
         if isExact, writable.contains(field) { return true }
-        return old.afterSpreadsheet != new.afterSpreadsheet && (versions.areOfCells || !new.unroundedTimes.contains(old))
+        return old.afterSpreadsheet != new.afterSpreadsheet
+            && (versions.areOfCells || !new.unroundedTimes.contains(old))
     }
 
     /// Why the writer must not even be offered to write a row that seems to conflict.

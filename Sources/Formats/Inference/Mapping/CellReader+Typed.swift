@@ -2,6 +2,8 @@ import Records
 import Tabular
 
 extension CellReader {
+    static let noTypedDay: Failure = .expected("a date of the years 1 to 9999, as YYYY-MM-DD")
+
     /// The value of a cell of a `TypedTable`. Each kind has one notation there, and no word stands for null.
     func typed(
         _ kind: FileCell.Kind, _ text: UnsafeRawBufferPointer, _ field: FieldDefinition, _ column: Reading.Column
@@ -20,7 +22,7 @@ extension CellReader {
             // MySQL's day for none.
             if text.starts(with: "0000-00-00".utf8) { return .null }
             guard text.count >= 10, text[4] == UInt8(ascii: "-"), text.last != UInt8(ascii: "C") else {
-                throw .expected("a date of the years 1 to 9999, as YYYY-MM-DD")
+                throw Self.noTypedDay
             }
             guard field.kind == .date, text.count > 10, case .timestamp(let time) = try moment(text, .timestamp, column)
             else { return try moment(text, field.kind, column) }

@@ -277,6 +277,7 @@ struct CellReader {
                 let value = "\(column.target.field?.name ?? column.name)=\(column.dates == .mdy ? "mdy" : "dmy")"
                 throw .expected("a year of four digits (--dates \(value) takes two as 1930 to 2029)")
             }
+            if reading.isTyped { throw Self.noTypedDay }
             throw Failure(
                 .schema(.wrongKind), "there is no such day, or its parts are in another order than in other rows")
         }

@@ -19,7 +19,8 @@ package struct TypedReading: Sendable {
         throws(FileRefusal)
     {
         func isSame(_ a: String, _ b: String) -> Bool {
-            a.lowercased() == b.lowercased() || names.target(of: a).isNamed && names.target(of: a) == names.target(of: b)
+            a.lowercased() == b.lowercased()
+                || names.target(of: a).isNamed && names.target(of: a) == names.target(of: b)
         }
         func isIgnored(_ name: String) -> Bool { hints.ignored.contains { isSame($0, name) } }
         var reading = Reading(columns: columns.map { Reading.Column($0.name, names.target(of: $0.name)) })
@@ -49,20 +50,24 @@ package struct TypedReading: Sendable {
         let lacking = expected.filter { field in
             !isIgnored(field.name) && !reading.columns.contains { $0.target.field?.id == field.id }
         }
-        try Self.check(columns, reading.columns.map(\.target), lacking: lacking.map(\.name), taken: names.names)
+        try Self.check(columns, reading.columns, lacking: lacking.map(\.name), taken: names.names)
         unused = Set(columns.indices.filter { reading.columns[$0].target == .none }).subtracting(keyColumns)
         self.reading = reading
         self.names = names
     }
 
     private static func check(
-        _ columns: [TypedColumn], _ targets: [Reading.Target], lacking: [String], taken: [String]
+        _ columns: [TypedColumn], _ read: [Reading.Column], lacking: [String], taken: [String]
     ) throws(FileRefusal) {
+        let targets = read.map(\.target)
         for (index, column) in columns.enumerated() where targets[index].isNamed {
             if let other = targets[..<index].firstIndex(of: targets[index]) {
                 throw FileRefusal(
                     "the columns \"\(columns[other].name)\" and \"\(column.name)\" are the same field",
                     remedy: "leave one of them out of the query")
+            }
+            if column.isExactNumber, targets[index].field?.kind == .string, read[index].digits == 0 {
+                throw column.refusalOfLostZeros
             }
             // Hexadecimal digits would be read as a number, and a text as such digits.
             guard let kind = targets[index].field?.kind, kind != .string, (kind == .bytes) != (column.kind == .bytes)
@@ -100,13 +105,21 @@ package struct TypedReading: Sendable {
 
     /// Reads the table once for its keys, and returns these and its records.
     ///
-    /// - Parameter requiresAll: a record without a value for a required field is rejected.
-    package func records(of table: TypedTable, requiresAll: Bool) throws(FileRefusal) -> (FileRecords, KeyHashes) {
+    /// - Parameters:
+    ///   - requiresAll: a record without a value for a required field is rejected.
+    ///   - keyDigits: the length of the stored keys, if they are digits of one length.
+    package func records(of table: TypedTable, requiresAll: Bool, keyDigits: Int = 0) throws(FileRefusal)
+        -> (FileRecords, KeyHashes)
+    {
         var (row, keys) = (FileRow(), KeyHashes())
         let rows = table.rows()
         let text = KeyText(reading: reading, digits: reading.columns[keyColumns[0]].digits)
+        let source = table.columns[keyColumns[0]]
+        let fewest = joinedKey == nil && source.isExactNumber && text.digits == 0 ? keyDigits : 0
         while try rows.next(&row) {
-            if let key = key(of: row, text) { keys.insert(key) }
+            guard let key = key(of: row, text) else { continue }
+            guard key.count >= fewest else { throw source.refusalOfLostZeros }
+            keys.insert(key)
         }
         keys.sort()
         var mapping = RecordMapping(reading, names: names, requiresAll: requiresAll, repeated: keys.repeated)
@@ -133,6 +146,16 @@ package struct TypedReading: Sendable {
 }
 
 extension TypedColumn {
+    var isExactNumber: Bool { kind == .int64 || kind == .decimal }
+
+    fileprivate var refusalOfLostZeros: FileRefusal {
+        FileRefusal(
+            "the column has numbers, which keep no leading zeros, and the dataset has texts there", column: name,
+            remedy:
+                "pad them to their length with \(option: "digits", "\(name)=LENGTH"), or keep them with 1 as the length"
+        )
+    }
+
     /// The field that its type calls for. A text keeps what no other kind is sure to hold.
     ///
     /// - Parameter scale: the places of a decimal; nil if they are unknown.

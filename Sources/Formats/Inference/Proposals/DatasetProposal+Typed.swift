@@ -32,25 +32,42 @@ extension DatasetProposal {
         keyName = names[isJoined ? columns.count : key[0]]
         keyTitle = isJoined || columns[key[0]].name == keyName ? nil : ColumnTitle(columns[key[0]].name).text
         options = given
-        (options.keyColumns, options.ignored) = (isJoined ? key.map { names[$0] } : [], ignored.map { columns[$0].name })
+        (options.keyColumns, options.ignored) = (
+            isJoined ? key.map { names[$0] } : [], ignored.map { columns[$0].name }
+        )
         for index in kept where isJoined || index != key[0] {
             let (column, name) = (columns[index], names[index])
-            var field = column.field(FieldID(UInt16(fields.count + 1)), name: name, scale: column.scale ?? places[index])
+            var field = column.field(
+                FieldID(UInt16(fields.count + 1)), name: name, scale: column.scale ?? places[index])
             if column.kind == .list, profiles[index].values > 0 { field.kind = .list }
             if given.digits.columns.keys.contains(where: { [name, column.name].contains($0) }) { field.kind = .string }
+            // MySQL's ZEROFILL.
+            if field.kind == .int64, profiles[index].numbers.hasLeadingZeros { field.kind = .string }
+            if field.kind == .int64, ColumnTitle(column.name).scheme != nil {
+                let text = "These numbers may have lost leading zeros. Then infer again with --digits \(name)=LENGTH."
+                remark(on: name, text)
+            }
             fields.append(field)
             guard field.kind == .timestamp else { continue }
             if profiles[index].moments.isRounded { remark(on: name, KindChoice.roundedRemark) }
             if profiles[index].moments.lacksZone, given.zone == nil { remark(on: name, KindChoice.zoneRemark) }
         }
         repeat {
+            for field in fields where field.kind == .string && options.digits.all == nil {
+                guard let column = names.firstIndex(of: field.name).map({ columns[$0] }), column.isExactNumber,
+                    options.digits.value(field.name, column.name) == nil
+                else { continue }
+                options.digits.columns[field.name] = 1
+            }
             try setLengths { names.firstIndex(of: $0).map { profiles[$0].bytesMax } ?? 0 }
         } while try makesTexts(for: table)
         let subject = TableSubject(zip(columns.map { ColumnTitle($0.name) }, profiles).map(ColumnEvidence.init))
         classify(by: subject, names: names, key: key)
     }
 
-    private mutating func remark(on name: String, _ text: String) { remarks[name, default: []].append(Remark(text: text)) }
+    private mutating func remark(on name: String, _ text: String) {
+        remarks[name, default: []].append(Remark(text: text))
+    }
 
     /// The profile of each column, and the most places that its values have.
     private static func profiles(of table: TypedTable) throws(FileRefusal) -> ([ColumnProfile], [Int]) {
@@ -61,7 +78,8 @@ extension DatasetProposal {
             for (index, cell) in row.cells.enumerated() where cell.kind == .string {
                 row.bytes[cell.start..<cell.end].withUnsafeBytes { text in
                     profiles[index].add(.string, text, line: row.line)
-                    guard table.columns[index].kind == .decimal, let point = text.firstIndex(of: UInt8(ascii: ".")) else {
+                    guard table.columns[index].kind == .decimal, let point = text.firstIndex(of: UInt8(ascii: "."))
+                    else {
                         return
                     }
                     places[index] = max(places[index], text.count - point - 1)

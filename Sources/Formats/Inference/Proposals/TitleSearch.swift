@@ -203,7 +203,8 @@ struct TitleSearch {
     /// Whether the row lacks the name that all records below it begin with, and has only words and years above their
     /// figures. Titles that are typed over several rows go on like this.
     private func continuesTitles(_ index: Int) -> Bool {
-        guard text(index, 0).isEmpty, !numbersColumns(index), !texts[index].contains(where: { CellShape($0) == .figure })
+        guard text(index, 0).isEmpty, !numbersColumns(index),
+            !texts[index].contains(where: { CellShape($0) == .figure })
         else { return false }
         let records: [Int] = full.filter { $0 > index && texts[$0].contains { CellShape($0) == .figure } }
         guard records.count > 1, records[0] < index + Self.judgedRowsMax,
@@ -215,7 +216,9 @@ struct TitleSearch {
         }
         // A record has names or codes beside its figures. A title there is the rest of a phrase, in small letters.
         return figures.count > 1 && figures.contains { text(index, $0).contains { !$0.isNumber } }
-            && texts[index].indices.allSatisfy { figures.contains($0) || text(index, $0).allSatisfy { !$0.isUppercase } }
+            && texts[index].indices.allSatisfy {
+                figures.contains($0) || text(index, $0).allSatisfy { !$0.isUppercase }
+            }
     }
 
     /// Whether the row has only words, and is no caption.

@@ -83,9 +83,12 @@ final class WorkbookRecords {
                     for field in columns.fields {
                         let before = texts.tooLongCount
                         row.write(try CellContent(view.slot(of: field.id, from: &position), in: bytes), &texts)
-                        if texts.tooLongCount > before { shown = shown.map { $0.0 == field.id ? ($0.0, .withheld) : $0 } }
+                        if texts.tooLongCount > before {
+                            shown = shown.map { $0.0 == field.id ? ($0.0, .withheld) : $0 }
+                        }
                     }
-                    let version = source.versionKey?.version(of: key.withUnsafeBytes { Array($0) }, shown, fields: fields)
+                    let version = source.versionKey?.version(
+                        of: key.withUnsafeBytes { Array($0) }, shown, fields: fields)
                     // Excel shows a long text in the format Text as #####.
                     if let version { row.write(text: texts.number(of: version.text), .general) }
                 }

@@ -32,7 +32,9 @@ struct DatasetInfer: ParsableCommand {
     @OptionGroup var reading: ReadingArguments
     @Option(help: ArgumentHelp("File format, if it should not be detected from the content.", visibility: .hidden))
     var format: FileFormat?
-    @Option(help: ArgumentHelp("Abort after this time without progress, such as 10s or 2m.", valueName: "time", visibility: .hidden))
+    @Option(
+        help: ArgumentHelp(
+            "Abort after this time without progress, such as 10s or 2m.", valueName: "time", visibility: .hidden))
     var timeout: TimeSpan = TimeSpan(milliseconds: 60_000)
 
     /// What messages call the input.
@@ -58,7 +60,8 @@ struct DatasetInfer: ParsableCommand {
         let table = file == nil ? try source.read(options, timeout: timeout) { _ in [] } : nil
         var proposal: DatasetProposal
         do throws(FileRefusal) {
-            proposal = if let table { try DatasetProposal(table, options) } else { try DatasetProposal(input(), options) }
+            proposal =
+                if let table { try DatasetProposal(table, options) } else { try DatasetProposal(input(), options) }
         } catch { throw CommandError(error, file: name) }
         let tableName = source.table?.split(separator: ".").last?.filter { !"\"`[]".contains($0) }
         let named = DatasetProposal.codeAndName(ofFile: file ?? tableName ?? "")

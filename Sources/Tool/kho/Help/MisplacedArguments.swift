@@ -74,7 +74,7 @@ struct MisplacedArguments {
         guard let option = description(of: "--file"), !has("--file"), !has("-f"), let last = values.last else {
             return nil
         }
-        let isRequired = option["isOptional"] == .bool(false)
+        let isRequired = option["isOptional"] == .bool(false) || description(of: "--source") != nil && !has("--source")
         let isSurplus = values.count > names.count
         guard isSurplus ? isRequired || last.contains(".") : isRequired && access(last, F_OK) == 0 else { return nil }
         var meant = self

@@ -31,7 +31,9 @@ struct SourceOptions: ParsableArguments {
             }
             return
         }
-        guard (table == nil) != (query == nil) else { throw ValidationError("--source needs either --table or --query") }
+        guard (table == nil) != (query == nil) else {
+            throw ValidationError("--source needs either --table or --query")
+        }
         guard SourceAddress(source) != nil else {
             throw ValidationError("--source takes a name in odbc.ini, or attributes such as Driver=…;Server=…")
         }
@@ -44,7 +46,8 @@ struct SourceOptions: ParsableArguments {
         (allowed.ignored, allowed.keyColumns) = (hints.ignored, hints.keyColumns)
         (allowed.digits, allowed.zone) = (hints.digits, hints.zone)
         guard source == nil || hints == allowed && format == nil else {
-            throw ValidationError("of the options for files, --source takes only --ignore, --key-from, --digits and --zone")
+            throw ValidationError(
+                "of the options for files, --source takes only --ignore, --key-from, --digits and --zone")
         }
     }
 
@@ -72,7 +75,7 @@ struct SourceOptions: ParsableArguments {
         } catch let error as FileRefusal {
             throw CommandError(error, file: Self.name)
         } catch let error as FileError {
-            throw CommandError.file(error)
+            throw CommandError.file(error, remedy: "set TMPDIR to a directory with space for the result")
         }
     }
 
@@ -99,7 +102,7 @@ extension CommandError {
                     ?? "odbcinst -q -d lists the drivers' names")
         case .unknownName:
             self = .configuration(
-                "no data source has this name", remedy: "add it to ~/.odbc.ini or /etc/odbc.ini")
+                "no data source has this name", remedy: "add it to an odbc.ini that odbcinst -j lists")
         case .connection(let words):
             self.init(8011, "the connection has failed", details: [.verbatim(words)], status: .unreachable)
         case .query(let words): self.init(8011, "the query has failed", details: [.verbatim(words)])
