@@ -39,8 +39,14 @@ extension GatedRead {
             holdErrors(for: batch.receipt)
             if batch.omission == .limitReached { batch.awaitsShare = gate.batch.limits.lacksShare }
         }
-        if let read, !batch.isQueryLogged, read.personal.isAsked(by: selection, query) || exceptions != nil {
-            try logQuery(message.paging, query, in: read, view)
+        if let read, !batch.isQueryLogged, case let isAsked = read.personal.isAsked(by: selection, query),
+            isAsked || exceptions != nil
+        {
+            if !isAsked, let receipt = try logMirror(in: read, through: search.plan, view) {
+                batch.receipt = receipt
+            } else {
+                try logQuery(message.paging, query, in: read, view)
+            }
             batch.isQueryLogged = true
         }
         if batch.rows.bytes.capacity == 0 { swap(&batch.rows, &gate.spareRows) }

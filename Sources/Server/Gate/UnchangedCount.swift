@@ -31,16 +31,27 @@ extension GatedRead {
     ) -> UnchangedCount? {
         let count = UInt16(outcome.unchanged)
         guard let personal = plan.personal else { return UnchangedCount(count: count, receipt: Receipt()) }
+        let compared = outcome.fields.intersection(personal.fields)
+        return logComparison(of: compared, .batch, in: load, unchanged: count, through: plan, view).map {
+            UnchangedCount(count: count, receipt: $0)
+        }
+    }
+
+    /// Writes the `asked` line of an owner's comparison, unless its load has one for these fields. Returns nil if the log
+    /// takes no line now.
+    func logComparison(
+        of compared: FieldMask, _ opcode: Opcode, in load: LogIndex?, unchanged count: UInt16 = 0,
+        through plan: AccessPlan, _ view: borrowing ReadView
+    ) -> Receipt? {
         guard gate.openBatch(), !gate.hasBacklog, let dataset = view.catalogue.dataset(plan.dataset),
             let attribution = outbox.delegate?.attribution(of: stream, handle: handle)
         else { return nil }
-        let compared = outcome.fields.intersection(personal.fields)
         if let last = outbox.loadLine, last.load == load, last.attribution == attribution,
             compared.subtracting(last.fields).isEmpty, gate.isOnItsWay(last.receipt.ticket)
         {
-            return UnchangedCount(count: count, receipt: last.receipt)
+            return last.receipt
         }
-        var line = DisclosureLine(askedBy: plan, attribution, in: dataset.code, .batch, view)
+        var line = DisclosureLine(askedBy: plan, attribution, in: dataset.code, opcode, view)
         line.right = [DisclosureLine.ownerRight]
         line.fields = dataset.schema.fields.filter { compared.contains($0.id) }.map(\.name)
         line.selection = [
@@ -51,7 +62,20 @@ extension GatedRead {
         if let load {
             outbox.loadLine = LoadLine(load: load, fields: compared, attribution: attribution, receipt: receipt)
         }
-        return UnchangedCount(count: count, receipt: receipt)
+        return receipt
+    }
+
+    /// Logs a mirror's scan by the line of the owner's open load, which then stands for its batches too. Returns nil if
+    /// there is no such load.
+    func logMirror(in read: LoggedRead, through plan: AccessPlan, _ view: borrowing ReadView) throws(ReadRefusal)
+        -> Receipt?
+    {
+        let load: LogIndex?
+        do throws(StoreError) { load = try view.stagingLoad(of: plan.dataset, by: plan.principal) } catch {
+            throw .store(error)
+        }
+        guard let load else { return nil }
+        return logComparison(of: read.personal.fields, .scan, in: load, through: plan, view)
     }
 
     /// Answers the batch. The frame is held until its line is durable.

@@ -60,6 +60,26 @@ import Wire
         await world.stop()
     }
 
+    @Test func aMirrorsScanSharesTheLineOfItsLoad() async throws {
+        let world = try await World.logged()
+        let (owner, houses) = (try await world.client("own"), try world.dataset("houses"))
+        func scan() async throws {
+            let nothing = KeyExceptions(range: 0...0, hashes: [])
+            for try await _ in owner.scan(houses).except(nothing) { Issue.record("no key has this hash") }
+        }
+        try await scan()
+        let load = try #require(try await owner.beginLoad(of: houses))
+        for _ in 0..<2 { try await scan() }
+        var options = WriteOptions()
+        options.mark = ImportMark(load: load, lines: [1])
+        let written = try await owner.write(.batch, [try rename(0, in: world)], options, skipsUnchanged: true)
+        let lines = try world.lines().filter { $0.event == .asked }
+        #expect(lines.map { $0.selection.map(\.value) } == [[], ["\(load.rawValue)"]])
+        #expect(lines.last?.id == written.info.disclosure && lines.last?.fields.contains("owner") == true)
+        owner.close()
+        await world.stop()
+    }
+
     @Test func aLoadHasOneLineUnlessItComparesFurtherFields() async throws {
         let world = try await World.logged()
         let (owner, houses) = (try await world.client("own"), try world.dataset("houses"))

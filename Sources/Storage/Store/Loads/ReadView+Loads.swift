@@ -18,6 +18,13 @@ extension ReadView {
         }
     }
 
+    /// The newest load of this writer and dataset that still takes rows.
+    package func stagingLoad(of dataset: DatasetID, by principal: PrincipalID) throws(StoreError) -> LogIndex? {
+        try Load.active(reader.transaction, databases).last {
+            $0.phase == .staging && $0.dataset == dataset && $0.principal == principal
+        }?.number
+    }
+
     /// The loads that are committed and not done, by number.
     package func runningLoads() throws(StoreError) -> [Load] {
         state.loadBits == 0 ? [] : try Load.active(reader.transaction, databases).filter(\.isRunning)
