@@ -6,7 +6,7 @@ import Scenarios
 import TestSeed
 import Testing
 
-/// Short forms of nine scenarios with real processes. They run after all other tests, one after the other; `Cluster/verify` runs the long forms.
+/// Short forms of eight scenarios with real processes. `Cluster/verify` runs the long forms, and the year.
 @Suite(.serialized) struct ScenarioTests {
     @Test func killedLeadersLoseNothing() async throws { try await hold("short-kills") }
     @Test func partitionsLoseNothing() async throws { try await hold("short-partitions") }
@@ -22,9 +22,6 @@ import Testing
     @Test func aWholeCopyEqualsAScanAtItsIndex() async throws { try await hold("short-copies") }
 
     @Test func indexesThatAreBuiltUnderKillsEndEqual() async throws { try await hold("short-index") }
-
-    @Test(.enabled(if: SmallDisk.isPossible, "disks that fill need root"))
-    func aYearOfAProvinceHolds() async throws { try await hold("short-year") }
 
     /// A node that waits for signals is seen to leave SIGTERM to whoever waits, so that a scenario's stop is sent at once.
     @Test func aNodeIsSeenToHear() async throws {
