@@ -10,6 +10,10 @@ extension DisclosureRun {
 
     /// Forms the cluster, loads the records, and starts `kho-http` and the clients.
     func setUp(seconds: Int, seed: UInt64) async throws -> [StepClient] {
+        // The Java client would compile itself, in the time that it has for its first answers.
+        let java = try ChildProcess.run(
+            Self.checkout + "/Sources/Clients/Java/tests/build", [], timeoutMilliseconds: 600_000)
+        guard java.status == 0 else { throw ScenarioFailure("the Java client was not built: \(java.errors)") }
         for node in stage.cluster.queryNodes {
             try stage.mountDisk(of: node.name, at: node.folder + "/log-disk", bytes: (64 + 2 * seconds) << 20)
             let section = "\n[disclosures]\nfolder = \"\(logFolder(of: node.name))\"\n"
