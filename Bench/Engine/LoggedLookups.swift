@@ -8,7 +8,7 @@ import Threads
 import Wire
 
 /// Lookups of citizens by their number, from a request's bytes to the release of its answer. Several systems ask
-/// through a gateway, each request with its own case and end user. Each makes two lines in a real log, and is charged.
+/// through a gateway, each request with its own case and end user. Each makes one line in a real log, and is charged.
 final class LoggedLookups: OutboxDelegate {
     /// Brings the log's confirmation to the measuring thread, as an event loop would.
     private final class Mailbox: Sendable {

@@ -68,7 +68,8 @@ package struct DisclosureCheck {
             }
         }
         if !read.filterFields.isEmpty || hasPersonalKeys && !read.prefix.isEmpty {
-            let selection = own.first { $0.object["event"] == "asked" }?.object["selection"]
+            let selection = own.first { $0.object["event"] == "asked" || $0.object["askedFields"] != nil }?
+                .object["selection"]
             if selection?["filter"]?.string ?? "" != read.filter || selection?["prefix"]?.string ?? "" != read.prefix {
                 found.append("\(read), id \(String(id, radix: 16)): no `asked` line has its selection")
             }

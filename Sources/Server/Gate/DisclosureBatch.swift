@@ -108,9 +108,11 @@ final class DisclosureBatch {
     ) -> Bool {
         let isAboutKeys: Bool = read.personal.hasKeys && (selection.hasKeys || filtersKeys)
         guard chargeWholePlan(read, about: fields, andKeys: isAboutKeys) else { return false }
-        let line: Line = addLine(head(.asked, fields: fields, of: read), of: read)
-        (read.id, read.hasLines) = (line.id, true)
+        let head: LoggedPlan.Head = head(.asked, fields: fields, of: read)
+        let line: Line = addLine(head, of: read)
+        (read.id, read.hasLines, read.last) = (line.id, true, (head, line))
         read.queryLine = line.number
+        if subject != nil || fields.isEmpty { read.isLookup = false }
         func add(_ name: String, _ text: String) { if !text.isEmpty { lines.addCriterion(name, text) } }
         if selection.hasKeys {
             add("prefix", String(decoding: selection.prefix, as: UTF8.self))
@@ -184,11 +186,21 @@ final class DisclosureBatch {
         } else if let last = head.last, last.turn == turn, last.line.id == read.id {
             line = last.line
         } else {
-            line = addLine(head, of: read)
+            line = lookupLine(fields: fields, of: read) ?? addLine(head, of: read)
             head.last = (turn, line)
         }
         (read.id, read.hasLines, read.last) = (line.id, true, (head, line))
         return line.number
+    }
+
+    /// Makes the `asked` line of a lookup that of its records. Nil if other rights show them than have answered the
+    /// question, since a line charges all of its agreements alike.
+    private func lookupLine(fields: FieldMask, of read: LoggedRead) -> Line? {
+        guard read.isLookup, let (asked, line) = read.last, asked.key.kind == .asked, asked.key.rights == rights else {
+            return nil
+        }
+        lines.replaceHead(of: line.number, by: head(.lookup(asked: asked.key.fields), fields: fields, of: read).text)
+        return line
     }
 
     /// Returns the head for `rights`.

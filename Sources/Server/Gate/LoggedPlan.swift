@@ -10,10 +10,12 @@ import Records
 final class LoggedPlan {
     /// All that a head depends on, beside the plan.
     struct HeadKey: Equatable {
-        enum Kind {
+        enum Kind: Equatable {
             case asked, read, notFound
             /// A second `asked` line, with the only record of a count. It has no `right`, so nothing charges it.
             case matched
+            /// A `read` line that stands for the `asked` line with these fields too.
+            case lookup(asked: FieldMask)
         }
 
         let kind: Kind
@@ -25,7 +27,7 @@ final class LoggedPlan {
     }
 
     /// A rendered head, with the event loop's notes on it.
-    /// A head is the members of a line from `principal` to `fields`.
+    /// A head is the members of a line from `principal` to `askedFields`.
     final class Head {
         let key: HeadKey
         let text: LineHead
@@ -65,12 +67,17 @@ final class LoggedPlan {
         let isAsked: Bool = key.kind == .asked || key.kind == .matched
         var line = DisclosureLine(isAsked ? .asked : .read, principal: plan.usageKey.principal)
         (line.gateway, line.dataset, line.operation) = (key.gateway, plan.usageKey.dataset, key.operation.name)
-        line.fields = plan.schema.fields.compactMap { key.fields.contains($0.id) ? $0.name : nil }
+        line.fields = names(of: key.fields)
+        if case let .lookup(asked) = key.kind { line.askedFields = names(of: asked) }
         line.purpose = rights.map(\.purpose).filter { !$0.isEmpty }.joined(separator: "; ")
         line.isNotFound = key.kind == .notFound
         guard key.kind != .matched else { return Head(key: key, text: LineHead(of: line), unlimited: []) }
         line.right = rights.map { $0.account.map(DisclosureLine.right(ofAgreement:)) ?? DisclosureLine.ownerRight }
         let unlimited: [Int] = key.rights.compactMap { personal.rights[$0].recordsADay == nil ? accounts[$0] : nil }
         return Head(key: key, text: LineHead(of: line), unlimited: unlimited)
+    }
+
+    private func names(of fields: FieldMask) -> [String] {
+        plan.schema.fields.compactMap { fields.contains($0.id) ? $0.name : nil }
     }
 }

@@ -49,7 +49,9 @@ final class LoggedRead {
     @exclusivity(unchecked) var hasLines = false
     /// The number of the `asked` line, if this turn has made it.
     @exclusivity(unchecked) var queryLine: Int?
-    /// The line of the record before, which most records go into too.
+    /// Whether the request's first record may go into that line, which then becomes a lookup's.
+    @exclusivity(unchecked) var isLookup: Bool = false
+    /// The request's last line, which most records go into too.
     @exclusivity(unchecked) var last: (head: LoggedPlan.Head, line: DisclosureBatch.Line)?
 
     init(

@@ -5,6 +5,11 @@ import Records
 import Store
 import Wire
 
+extension Level {
+    /// Whether every member can search and count the line of a lookup, which has both its filter and its records.
+    fileprivate var logsLookupsInOneLine: Bool { self >= .eight }
+}
+
 /// SCAN and WATCH, which fill a `RowBatch` in one or more steps and then send it.
 extension GatedRead {
     /// Throws if the batch is empty because its first row was left out.
@@ -45,6 +50,7 @@ extension GatedRead {
             if !isAsked, let receipt = try logMirror(in: read, through: search.plan, view) {
                 batch.receipt = receipt
             } else {
+                read.isLookup = search.isLookup && view.catalogue.level.logsLookupsInOneLine
                 try logQuery(message.paging, query, in: read, view)
             }
             batch.isQueryLogged = true

@@ -26,6 +26,7 @@ extension DisclosureLine {
         (purpose, caseNumber, endUser) = (text("purpose"), text("case"), text("endUser"))
         right = list("right").compactMap { $0 }
         fields = list("fields").compactMap { $0 }
+        askedFields = list("askedFields").compactMap { $0 }
         signed = list("signed").compactMap { $0 }
         selection = object["selection"]?.members?.map { Criterion($0.name, $0.value.string ?? "") } ?? []
         isNotFound = object["notFound"] != nil

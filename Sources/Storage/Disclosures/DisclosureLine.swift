@@ -51,13 +51,15 @@ package struct DisclosureLine: Equatable, Sendable {
     package var right: [String] = []
     /// The personal fields that were shown, or that the filter names.
     package var fields: [String] = []
+    /// Makes a `read` line that of a *lookup*, which stands for an `asked` line with these fields too. See `parts`.
+    package var askedFields: [String] = []
     package var purpose = ""
     package var caseNumber = ""
     package var endUser = ""
     /// Which of `purpose`, `case` and `endUser` come from a signed token.
     package var signed: [String] = []
-    /// An `asked` line has prefix, from, to and filter here. `explained` and `searched` have the options except key and
-    /// person.
+    /// An `asked` line has prefix, from, to and filter here, and a lookup's its filter. `explained` and `searched` have
+    /// the options except key and person.
     package var selection: [Criterion] = []
     /// An `asked` line has the keys that its filter names, and those of the one person whom its key bounds single out.
     /// That of a count also has the only record that matched.
@@ -94,7 +96,20 @@ package struct DisclosureLine: Equatable, Sendable {
     }
 
     /// What the line counts against the `recordsADay` of each of its agreements.
-    package var charge: UInt64 { event.charge(keys: keys.count) }
+    package var charge: UInt64 { event.charge(keys: keys.count) + (isLookup ? 1 : 0) }
+
+    var isLookup: Bool { event == .read && !askedFields.isEmpty }
+
+    /// The lines that this one stands for: for a lookup's an `asked` and a `read` line, and otherwise itself.
+    package var parts: [DisclosureLine] {
+        guard isLookup else { return [self] }
+        var read: DisclosureLine = self
+        read.askedFields = []
+        var asked: DisclosureLine = read
+        (asked.event, asked.fields, asked.keys, asked.persons) = (.asked, askedFields, TextList(), TextList())
+        read.selection = []
+        return [asked, read]
+    }
 
     /// What a `counts` line adds to a mark; nil for other lines.
     var usage: DisclosureMark.Usage? {

@@ -45,7 +45,7 @@ extension FileMarks {
             if line[at] == quote { quotes += 1 }
             at += line[at] == UInt8(ascii: "\\") ? 2 : 1
         }
-        return (codes, quotes / 2)
+        return (codes, quotes / 2 + (end(of: #","askedFields":["#, in: line) == nil ? 0 : 1))
     }
 
     /// The offset after the first occurrence of a text whose third byte is a letter, which is rarer than its first two.

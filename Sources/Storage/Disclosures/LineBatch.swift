@@ -5,7 +5,7 @@ import Records
 /// nothing. A line is named by its number in the batch.
 package struct LineBatch: Sendable {
     struct Line: Sendable {
-        let head: LineHead
+        var head: LineHead
         let id: UInt64
         let index: UInt64
         /// Where its part of `details` begins and ends.
@@ -14,7 +14,7 @@ package struct LineBatch: Sendable {
         var keys: LinkedTexts.List = LinkedTexts.List()
         var persons: LinkedTexts.List = LinkedTexts.List()
 
-        var charge: UInt64 { head.event.charge(keys: keys.count) }
+        var charge: UInt64 { head.event.charge(keys: keys.count) + (head.isLookup ? 1 : 0) }
     }
 
     private(set) var lines: [Line] = []
@@ -79,6 +79,12 @@ package struct LineBatch: Sendable {
         details.append(quoting: value)
         details.append(UInt8(ascii: "}"))
         (lines[last].hasSelection, lines[last].details.end) = (true, details.count)
+    }
+
+    /// Gives a line another head with the same purpose.
+    package mutating func replaceHead(of line: Int, by head: LineHead) {
+        headBytes += head.members.count - lines[line].head.members.count
+        lines[line].head = head
     }
 
     /// Adds a key to a line. It is UTF-8, which is not checked.

@@ -4,7 +4,8 @@ import Core
 package final class LineHead: Sendable {
     let event: DisclosureLine.Event
     let isNotFound: Bool
-    /// The members from `principal` to `fields`.
+    let isLookup: Bool
+    /// The members from `principal` to `askedFields`.
     let members: [UInt8]
     /// The member `purpose` of a line that states none itself.
     let purpose: [UInt8]
@@ -23,9 +24,10 @@ package final class LineHead: Sendable {
         members.appendMember("operation", line.operation)
         members.appendMember("right", line.right)
         members.appendMember("fields", line.fields)
+        members.appendMember("askedFields", line.askedFields)
         purpose.appendMember("purpose", line.purpose)
         (event, isNotFound, self.members, self.purpose) = (line.event, line.isNotFound, members, purpose)
-        (agreements, usage) = (line.agreements, line.usage)
+        (isLookup, agreements, usage) = (line.isLookup, line.agreements, line.usage)
     }
 
     /// The rendered bytes.

@@ -20,10 +20,12 @@ struct LineRenderer {
     init(node: String) { self.node = node }
 
     /// Appends the line, or several that differ only in their keys if one would exceed `Limits.disclosureLineBytes`.
-    /// An `asked` line stays whole, since each part would be read back as a charge. Its filter bounds its keys.
+    /// An `asked` line or a lookup's stays whole, since each part would be read back with a charge for the question. Its
+    /// filter or `Limits.lookupEntries` bounds its keys.
     mutating func write(_ line: LineBatch.Line, of batch: LineBatch, at time: Int64, into out: inout [UInt8]) {
         if time != self.time { renderOpening(at: time) }
         var rest: Lists = (line.keys, line.persons)
+        let staysWhole: Bool = line.head.event == .asked || line.head.isLookup
         repeat {
             let start: Int = out.count
             out += opening
@@ -37,7 +39,7 @@ struct LineRenderer {
             out += line.head.members
             out += batch.details[line.details.start..<line.details.end]
             let capacity: Int = Limits.disclosureLineBytes - (out.count - start) - Self.listsBytes
-            takeElements(from: &rest, in: batch.texts, bytesMax: line.head.event == .asked ? .max : capacity)
+            takeElements(from: &rest, in: batch.texts, bytesMax: staysWhole ? .max : capacity)
             Self.appendList(line.head.isNotFound ? #","notFound":["# : #","keys":["#, keys, to: &out)
             Self.appendList(#","persons":["#, persons, to: &out)
             out.append(json: "}\n")

@@ -80,8 +80,11 @@ struct LineMatcher {
     /// False if the line cannot be one that is found. Much cheaper than parsing it.
     func mayMatch(_ bytes: UnsafeRawBufferPointer) -> Bool {
         groups.allSatisfy { group in group.contains { $0.occurs(in: bytes) } }
-            || !(personWords.isEmpty && keyWords.isEmpty) && Self.askedEvent.occursInOpening(of: bytes)
-                && Self.mayFold(bytes)
+            || !(personWords.isEmpty && keyWords.isEmpty) && Self.hasQuestion(bytes) && Self.mayFold(bytes)
+    }
+
+    private static func hasQuestion(_ bytes: UnsafeRawBufferPointer) -> Bool {
+        askedEvent.occursInOpening(of: bytes) || askedMember.occurs(in: bytes)
     }
 
     /// False if `isUnnamedRead` is, and much cheaper than parsing.
@@ -98,6 +101,7 @@ struct LineMatcher {
     private static let readEvent: BytePattern = BytePattern(Array(#""event":"read"#.utf8))
     private static let personsMember: BytePattern = BytePattern(Array(#","persons":["#.utf8))
     private static let askedEvent: BytePattern = BytePattern(Array(#""event":"asked"#.utf8))
+    private static let askedMember: BytePattern = BytePattern(Array(#","askedFields":["#.utf8))
 
     /// Whether the text has `fold` or `word`, in either case.
     private static func mayFold(_ text: some Sequence<UInt8>) -> Bool {
@@ -117,7 +121,7 @@ struct LineMatcher {
                 != false
     }
 
-    /// What is shown of the line; nil if it is not found.
+    /// What is shown of one of a line's `parts`; nil if it is not found.
     func row(of line: DisclosureLine) -> Document? {
         guard line.event != .counts, line.event != .dropped, isSelected(line) else { return nil }
         let (lineKeys, linePersons) = (line.keys.texts, line.persons.texts)

@@ -16,7 +16,7 @@ package final class LogSearch: LogWalk {
     private var foundBytes = 0
     private var dropped: DroppedLines = DroppedLines()
     /// A line that was found, and the files that may withdraw it.
-    private var candidate: (row: Document, id: UInt64, time: Int64, bytes: Int, files: [LogFile])?
+    private var candidate: (rows: [Document], id: UInt64, time: Int64, bytes: Int, files: [LogFile])?
     /// The number of the person whose record a read has shown, if that is known although the line does not name it.
     package var person: (_ key: String, _ line: DisclosureLine) -> String? = { _, _ in nil }
     private let isForPerson: Bool
@@ -96,7 +96,8 @@ package final class LogSearch: LogWalk {
         return found
     }
 
-    private var isFull: Bool { found.rows.count >= WalkStep.rowsMax || foundBytes >= WalkStep.foundBytesMax }
+    /// The next line may give two rows.
+    private var isFull: Bool { found.rows.count + 2 > WalkStep.rowsMax || foundBytes >= WalkStep.foundBytesMax }
 
     private func readSome(of file: LogFile) throws(DiskError) {
         var current: OpenLines
@@ -138,12 +139,16 @@ package final class LogSearch: LogWalk {
         else { return false }
         let mayBeUnnamed: Bool = isForPerson && matcher.mayBeUnnamedRead(bytes)
         guard mayBeUnnamed || matcher.mayMatch(bytes) else { return true }
-        guard var line = DisclosureLine(parsing: [UInt8](bytes)) else { return false }
+        guard let line = DisclosureLine(parsing: [UInt8](bytes)) else { return false }
         guard !copied.logs.contains(file.log) || line.node == copied.node else { return true }
-        if mayBeUnnamed, matcher.isUnnamedRead(line) { name(&line) }
-        if line.event != .searched || line.time < began, let row = matcher.row(of: line) {
-            candidate = (row, line.id, line.time, bytes.count, [file] + waiting.prefix(1).filter { $0.log == file.log })
+        guard line.event != .searched || line.time < began else { return true }
+        var rows: [Document] = []
+        for var part in line.parts {
+            if mayBeUnnamed, matcher.isUnnamedRead(part) { name(&part) }
+            if let row = matcher.row(of: part) { rows.append(row) }
         }
+        guard !rows.isEmpty else { return true }
+        candidate = (rows, line.id, line.time, bytes.count, [file] + waiting.prefix(1).filter { $0.log == file.log })
         return true
     }
 
@@ -159,8 +164,8 @@ package final class LogSearch: LogWalk {
     }
 
     private func settleCandidate() {
-        guard let (row, id, time, bytes, _) = candidate.take(), !dropped.contains(id, at: time) else { return }
-        found.rows.append(row)
+        guard let (rows, id, time, bytes, _) = candidate.take(), !dropped.contains(id, at: time) else { return }
+        found.rows += rows
         foundBytes += bytes
     }
 

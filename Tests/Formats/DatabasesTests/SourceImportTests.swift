@@ -53,6 +53,18 @@ import Testing
         #expect(try names(kho) == ["Dung", "Bình"])
     }
 
+    @Test func aRunWithoutChangesHasOneLineInTheDisclosureLog() throws {
+        let (kho, database) = try register(.sqlite)
+        func lines() throws -> [String] {
+            let search: [String] = ["disclosure", "search", "--dataset", "ho", "-o", "csv"]
+            return try kho.succeed(search).output.utf8.split(separator: 0x0A).map { String(Substring($0)) }
+                .filter { $0.contains(",asked,") || $0.contains(",read,") }
+        }
+        let before: Int = try lines().count
+        #expect(try kho.load("ho", database.options + ["--table", "ho"] + Self.mirror).status == 0)
+        #expect(try lines().count == before + 1)
+    }
+
     @Test func numbersBecomeCodesOnlyByAnOption() throws {
         let (kho, database) = try register(.sqlite)
         try database.sql("CREATE TABLE so AS SELECT CAST(MaXa AS int) AS MaXa, nam, ten FROM ho")

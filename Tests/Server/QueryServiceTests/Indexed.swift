@@ -12,9 +12,10 @@ import Wire
 extension World {
     /// A logged one whose houses have these indexes.
     static func indexed(
-        _ indexes: [[String]], houses: Int = 12, settings change: (inout QuerySettings) -> Void = { _ in }
+        _ indexes: [[String]], houses: Int = 12, level: Level = .newest,
+        settings change: (inout QuerySettings) -> Void = { _ in }
     ) async throws -> World {
-        let world = try await World.logged(houses: houses, settings: change)
+        let world = try await World.logged(houses: houses, level: level, settings: change)
         try await world.index(indexes)
         return world
     }

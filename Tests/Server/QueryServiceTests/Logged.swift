@@ -59,8 +59,12 @@ extension World {
 
     var logFolder: String { folder.path + "/disclosures" }
 
-    /// Of the log's files, without `counts` unless they are asked for.
+    /// What the lines of the log's files stand for, without `counts` unless they are asked for.
     func lines(counts: Bool = false) throws -> [DisclosureLine] {
+        try writtenLines().flatMap(\.parts).filter { ($0.event == .counts) == counts }
+    }
+
+    func writtenLines() throws -> [DisclosureLine] {
         guard try SystemDisk.shared.exists(logFolder) else { return [] }
         var lines: [DisclosureLine] = []
         for file in try LogFile.all(in: logFolder, on: SystemDisk.shared) {
@@ -69,7 +73,7 @@ extension World {
                 lines.append(try #require(DisclosureLine(parsing: bytes)))
             }
         }
-        return lines.filter { ($0.event == .counts) == counts }
+        return lines
     }
 }
 

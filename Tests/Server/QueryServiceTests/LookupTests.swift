@@ -89,6 +89,21 @@ import Wire
         #expect(lookups.lines.reduce(0) { $0 + $1.charge } == 80)
     }
 
+    @Test(arguments: [(Level.seven, 2), (.eight, 1)])
+    func aLookupThatFindsARecordHasOneLineFromLevel8On(_ level: Level, _ count: Int) async throws {
+        let world = try await World.indexed([["owner", "district"]], level: level) { $0.stepMilliseconds = .infinity }
+        let near = try await Asker(world, as: "near")
+        _ = try await near.page(owner(0))
+        let (found, absent) = (try await near.page(owner(3)), try await near.page(owner(99)))
+        let lines: [DisclosureLine] = try world.writtenLines()
+        let own: [DisclosureLine] = lines.filter { $0.id == found.info.disclosure }
+        #expect(own.count == count)
+        #expect(own.flatMap(\.parts).map(\.event) == [.asked, .read])
+        #expect(own.reduce(0) { $0 + $1.charge } == 2)
+        #expect(lines.filter { $0.id == absent.info.disclosure }.map(\.event) == [.asked])
+        await world.stop()
+    }
+
     @Test func aLookupIsShortAfterASlowScanAndMakesNoOtherScanBrief() async throws {
         let world = try await World.indexed([["owner", "district"]]) { $0.stepMilliseconds = .infinity }
         let near = try await Asker(world, as: "near")

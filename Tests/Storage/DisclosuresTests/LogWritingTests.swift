@@ -164,6 +164,17 @@ import Testing
         next.stop()
     }
 
+    @Test(arguments: [1, 200]) func aLookupIsReadBackWithTheChargeOfItsQuestion(_ keys: UInt64) throws {
+        let rig = LogRig(disk), log = rig.open()
+        var lookup: DisclosureLine = LogRig.read((0..<keys).map { String(repeating: "k", count: 500) + "\($0)" })
+        (lookup.askedFields, lookup.selection) = (["name"], [.init("filter", "name = 'An'")])
+        #expect(try log.answer { log.append([lookup], done: $0) })
+        log.stop()
+        let next: DisclosureLog = rig.open()
+        #expect(next.chargedAtOpening.map(\.records) == [keys + 1])
+        next.stop()
+    }
+
     @Test(arguments: [1, 200]) func anAskedLineWithKeysIsReadBackAsOneCharge(_ keys: Int) throws {
         let rig = LogRig(disk), log = rig.open()
         var asked: DisclosureLine = LogRig.read((0..<keys).map { String(repeating: "k", count: 500) + "\($0)" })

@@ -114,11 +114,10 @@ public enum DecodingError: Error, Equatable, Sendable {
         let start = position
         let bytes = try readSpan16(max: max)
         if bytes.isEmpty { return "" }
-        let text: String? = bytes.withUnsafeBytes {
-            $0.withMemoryRebound(to: UInt8.self) { String(validating: $0, as: UTF8.self) }
+        // `String(validating:as:)` is not specialised, and takes 700 instructions more.
+        do { return String(copying: try UTF8Span(validating: Span<UInt8>(_bytes: bytes))) } catch {
+            throw .invalid(at: start, "not UTF-8")
         }
-        guard let text else { throw .invalid(at: start, "not UTF-8") }
-        return text
     }
 
     /// A length of 4 bytes, then as many bytes of well-formed UTF-8.

@@ -50,6 +50,9 @@ package struct QueryPlan {
     /// Looking for words in so many bytes costs as much as a record of a scan.
     static let foldedBytesPerRecord: Int = 32
 
+    /// Whether it is a prepared lookup, which finds at most `Limits.lookupEntries` records.
+    package var isLookup: Bool { found != nil }
+
     /// The query has an order, and no index for it.
     package var lacksIndex: Bool { query.order != nil && paths.isEmpty }
 
