@@ -37,8 +37,10 @@ import Testing
     }
 
     func begin(_ name: String, _ options: String...) throws -> ChildProcess {
-        try ChildProcess(
-            BuiltPrograms.folder + "/kho", ["import", "d", "-f", file(name), "--context", "owner"] + options,
+        // Tests that a shell has started in the background ignore Ctrl-C, and `kho` would inherit that.
+        let program: [String] = ["--default-signal=INT", try BuiltPrograms.folder + "/kho"]
+        return try ChildProcess(
+            "/usr/bin/env", program + ["import", "d", "-f", file(name), "--context", "owner"] + options,
             environment: user.environment, output: log, errors: log)
     }
 

@@ -45,15 +45,14 @@ struct ConsistencyArgument: ExpressibleByArgument, Equatable {
     var defaultValueDescription: String { "linearizable" }
 }
 
-/// What `kho get` and `kho scan` take: of which dataset, which fields, and how.
+/// What `kho get` and `kho scan` take: of which dataset, and which fields.
 struct RecordOptions: ParsableArguments {
     @Argument(help: "Dataset code.") var dataset: String
     @Option(help: ArgumentHelp("Fields to show, comma-separated (default: all visible).", valueName: "names"))
     var fields: String?
-    @OptionGroup var reading: ReadingOptions
 
     /// The columns to show, and the options of the request.
-    func looked(up client: KhoClient) async throws -> (rows: RecordRows, options: ReadOptions) {
+    func looked(up client: KhoClient, _ reading: ReadingOptions) async throws -> (rows: RecordRows, options: ReadOptions) {
         let dataset = try await client.dataset(named: dataset, context: reading.disclosure.context)
         let shown = try await client.checking(dataset.code, reading.disclosure.context) { () throws(CommandError) in
             try dataset.fields(named: fields)
@@ -72,6 +71,7 @@ struct GetCommand: AsyncParsableCommand {
             there is no such record, or you may not see it.
             """)
     @OptionGroup var records: RecordOptions
+    @OptionGroup var reading: ReadingOptions
     @Argument(help: "Record key.") var key: String
     @OptionGroup var cluster: ClusterOptions
     @OptionGroup var output: OutputOptions
@@ -81,7 +81,7 @@ struct GetCommand: AsyncParsableCommand {
         let dialect = try text.dialect(bom: output.bom)
         let client = try await cluster.client()
         defer { client.close() }
-        let (rows, options) = try await records.looked(up: client)
+        let (rows, options) = try await records.looked(up: client, reading)
         let reply: KhoReply<Record?>
         do throws(KhoError) {
             reply = try await client.get(KeyText.typed(key), from: rows.dataset.id, options)

@@ -14,6 +14,7 @@ struct ScanCommand: AsyncParsableCommand {
             --timeout bounds each wait without progress, not the whole command.
             """)
     @OptionGroup var records: RecordOptions
+    @OptionGroup var reading: ReadingOptions
     @OptionGroup var selection: SelectionOptions
     @Option(help: ArgumentHelp(
         "Order by this column, such as \"licence_date DESC\" or \"vi(owner)\" for the Vietnamese alphabet. Over 100,000 records need an index.",
@@ -29,7 +30,7 @@ struct ScanCommand: AsyncParsableCommand {
         let dialect = try text.dialect(bom: output.bom)
         let client = try await cluster.client()
         defer { client.close() }
-        let (rows, options) = try await records.looked(up: client)
+        let (rows, options) = try await records.looked(up: client, reading)
         let selection = try await client.checking(rows.dataset.code, options.context) { () throws(CommandError) in
             let selection = try self.selection.selection(in: rows.dataset)
             if !order.isEmpty { try Self.check(order, of: rows.dataset) }

@@ -28,10 +28,9 @@ struct WritingOptions: ParsableArguments {
         "Write only if the record is absent, present, or at index:N, its modifiedAt in kho get -o json.", valueName: "condition"))
     var condition: ConditionArgument?
     @OptionGroup var disclosure: DisclosureOptions
-    @OptionGroup var cluster: ClusterOptions
     @OptionGroup var output: OutputOptions
 
-    func write(_ kind: WriteOperation.Kind, _ arguments: FieldArguments) async throws {
+    func write(_ kind: WriteOperation.Kind, _ arguments: FieldArguments, _ cluster: ClusterOptions) async throws {
         try await Self.write(kind, arguments, key, of: dataset, if: condition, disclosure, cluster, output)
     }
 
@@ -107,9 +106,10 @@ struct PutCommand: AsyncParsableCommand {
         commandName: "put", abstract: "Write a whole record.",
         discussion: "Creates the record or replaces it; fields that are not given become null. Needs the right to write every field. kho update changes single fields.")
     @OptionGroup var writing: WritingOptions
+    @OptionGroup var cluster: ClusterOptions
     @OptionGroup var fields: FieldOptions
 
-    func run() async throws { try await writing.write(.put, fields.arguments) }
+    func run() async throws { try await writing.write(.put, fields.arguments, cluster) }
 }
 
 /// `kho update`
@@ -117,13 +117,14 @@ struct UpdateCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "update", abstract: "Change fields of an existing record.")
     @OptionGroup var writing: WritingOptions
+    @OptionGroup var cluster: ClusterOptions
     @OptionGroup var fields: FieldOptions
 
     mutating func validate() throws {
         guard fields.arguments != FieldArguments() else { throw ValidationError("no fields to set: give FIELD=VALUE, --json or --null") }
     }
 
-    func run() async throws { try await writing.write(.update, fields.arguments) }
+    func run() async throws { try await writing.write(.update, fields.arguments, cluster) }
 }
 
 extension KhoClient {

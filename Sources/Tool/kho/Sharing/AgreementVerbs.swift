@@ -46,6 +46,7 @@ extension AgreementCommand {
         @Flag(help: "Lift a suspension, although other options narrow the agreement.")
         var lift: Bool = false
         @OptionGroup var letter: ReferenceOption
+        @OptionGroup var agreement: Subject
         @OptionGroup var state: State
 
         func request() throws(CommandError) -> VerbRequest {
@@ -64,16 +65,16 @@ extension AgreementCommand {
                     "\(option) is given more than once",
                     remedy: "give each option once; join fields with commas, and conditions with AND")
             }
-            let notes = ApprovalNotes(of: state.agreement.code, state.agreement.cluster.access)
+            let notes = ApprovalNotes(of: agreement.code, agreement.cluster.access)
             let request = try request()
             let narrows = StewardCommand(verb: .approve, document: .object(request.members)).narrows
             let before = narrows ? await notes.agreement() : nil
             if before?.state == .suspended, !lift, state.chosen == nil {
                 let refusal = WireError(.refused, path: "lift", detail: CatalogueError.liftsSuspension.message)
-                throw CommandError(refusal: refusal, of: "agreement \(state.agreement.code)") ?? CommandError(refusal)
+                throw CommandError(refusal: refusal, of: "agreement \(agreement.code)") ?? CommandError(refusal)
             }
             let asked = actions == nil ? [] : before?.actions ?? []
-            await notes.tell(try await state.set(.approve, request), asked: asked, members: state.chosen)
+            await notes.tell(try await state.set(.approve, request, of: agreement), asked: asked, members: state.chosen)
         }
     }
 
@@ -90,9 +91,10 @@ extension AgreementCommand {
     /// `kho agreement suspend`
     struct Suspend: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Suspend an agreement until it is approved again.")
+        @OptionGroup var agreement: Subject
         @OptionGroup var state: State
 
-        func run() async throws { try await state.set(.suspend, VerbRequest(.suspend)) }
+        func run() async throws { try await state.set(.suspend, VerbRequest(.suspend), of: agreement) }
     }
 
     /// `kho agreement extend`
@@ -146,9 +148,10 @@ extension AgreementCommand {
                 Takes effect on all query nodes before the command returns: later reads show nothing that only this \
                 agreement allowed.
                 """)
+        @OptionGroup var agreement: Subject
         @OptionGroup var state: State
 
-        func run() async throws { try await state.set(.revoke, VerbRequest(.revoke)) }
+        func run() async throws { try await state.set(.revoke, VerbRequest(.revoke), of: agreement) }
     }
 
     /// The agreement that a verb is about.
@@ -167,32 +170,32 @@ extension AgreementCommand {
     /// The arguments of the verbs that change an agreement's state.
     struct State: ParsableArguments {
         @OptionGroup var why: ReasonOption
-        @OptionGroup var agreement: Subject
 
         @Option(
             help: ArgumentHelp("Only for these members of the agreement's group, comma-separated.", valueName: "codes"))
         var members: [String] = []
 
         var chosen: Document? { members.isEmpty ? nil : .list(commaSeparated: members.joined(separator: ",")) }
-        private var dryRun: Bool { agreement.preview.dryRun }
 
         /// - Returns: the answer to `verb`; nil if `plain` did the work, as for an administrator without options.
         @discardableResult
-        func set(_ plain: ObjectChange.Verb, _ verb: VerbRequest) async throws(CommandError) -> Document? {
+        func set(_ plain: ObjectChange.Verb, _ verb: VerbRequest, of agreement: Subject) async throws(CommandError)
+            -> Document?
+        {
             let verb = verb.with(.members, chosen)
             let isPlain = try !agreement.cluster.access.isConsumer() && verb.members.isEmpty
-            if isPlain, dryRun || why.reason == nil {
-                try await change(plain)
+            if isPlain, agreement.preview.dryRun || why.reason == nil {
+                try await change(plain, of: agreement)
                 return nil
             }
             return try await agreement.use(verb.with(.reason, text: why.reason))
         }
 
-        private func change(_ verb: ObjectChange.Verb) async throws(CommandError) {
+        private func change(_ verb: ObjectChange.Verb, of agreement: Subject) async throws(CommandError) {
             let (code, output) = (agreement.code, agreement.output)
             let change = try ObjectChange.named(code, .agreement, verb)
             let administration = try agreement.cluster.administration()
-            if dryRun {
+            if agreement.preview.dryRun {
                 // The refusal is to read and end as the command's own.
                 let run = ChangeRun(administration) { _, error in
                     var error = error
