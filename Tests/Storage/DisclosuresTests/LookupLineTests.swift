@@ -40,7 +40,8 @@ import Testing
             { $0.id = 5 },
         ]
         for (number, ask) in questions.enumerated() {
-            let (found, expected) = (try short.search(showsAll: showsAll, ask), try long.search(showsAll: showsAll, ask))
+            let found: WalkStep = try short.search(showsAll: showsAll, ask)
+            let expected: WalkStep = try long.search(showsAll: showsAll, ask)
             let isSame: Bool = found.rows == expected.rows && found.gaps == expected.gaps
             #expect(isSame, "question \(number)")
             #expect(!found.rows.isEmpty, "question \(number)")
