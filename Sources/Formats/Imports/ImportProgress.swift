@@ -76,9 +76,9 @@ package struct ImportOptions: Sendable {
     package var readmitted: [[UInt8]] = []
     /// False for writes that are no import. They are sent as ordinary batches.
     package var isLoad: Bool = true
-    /// The load of a query's rows, which has begun before the query. It commits only if no other load of the writer has
-    /// since, so that older rows never replace newer ones.
-    package var queriedIn: RunningLoad?
+    /// The load that has begun before a query, or before a mirror's scan. It commits only if no other load of the writer
+    /// has since, so that older rows never replace newer ones.
+    package var begunLoad: RunningLoad?
     /// Gives each record's write, for a caller that has decided its kind and condition. No record is read then.
     package var plannedWrite: (@Sendable (MappedRecord) -> WriteOperation)?
 

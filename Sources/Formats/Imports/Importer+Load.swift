@@ -7,7 +7,7 @@ extension Importer {
     func begin() async throws(ImportFailure) {
         if options.plannedWrite == nil { sender.skipsUnchanged = await sender.client.isOwner(of: dataset) }
         if options.isLoad {
-            load = options.queriedIn
+            load = options.begunLoad
             do throws(KhoError) {
                 if load == nil { load = try await RunningLoad(of: dataset.id, by: sender.client, options) }
             } catch { throw .client(error) }
@@ -30,7 +30,7 @@ extension Importer {
         var load = running
         load.commit.omitsRows =
             load.commit.reliesOnDataset || options.omitsRows && (progress.unchanged > 0 || rows is StoredChanges)
-        if options.queriedIn != nil { load.commit.reliesOnDataset = true }
+        if options.begunLoad != nil { load.commit.reliesOnDataset = true }
         do throws(KhoError) {
             guard failure == nil else { throw .cancelled }
             progress.effect = .unknown

@@ -63,6 +63,11 @@ import Testing
         let before: Int = try lines().count
         #expect(try kho.load("ho", database.options + ["--table", "ho"] + Self.mirror).status == 0)
         #expect(try lines().count == before + 1)
+
+        let file = kho.home.path + "/ho.csv"
+        try Files.write("ma_xa,nam,ten\n07687,2025,An\n07687,2026,Bình\n07210,2026,Chi\n", to: file)
+        #expect(try kho.load("ho", ["-f", file] + Self.mirror).status == 0)
+        #expect(try lines().count == before + 2)
     }
 
     @Test func numbersBecomeCodesOnlyByAnOption() throws {

@@ -58,6 +58,13 @@ import Testing
         #expect(newest(things, "a") == 8)
     }
 
+    @Test func aScanWaitsForTheBeginningOfALoadAndAGetDoesNot() {
+        let begin = LoadCommand(.verb(.begin(readmitting: [])), of: LogIndex(0), in: things, by: PrincipalID(1))
+        touched.note([entry(3, .load(begin))])
+        #expect(touched.newest(things) == LogIndex(3) && touched.newest(others) == LogIndex(0))
+        #expect(newest(things, "a") == 0)
+    }
+
     /// Whatever cannot be read may be about anything: cut off at each place, and with a byte that means nothing.
     @Test func whatCannotBeReadTouchesEverything() {
         let whole = write([

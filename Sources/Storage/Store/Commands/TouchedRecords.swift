@@ -55,6 +55,8 @@ package final class TouchedRecords: @unchecked Sendable {
             case .records: try noteWrite(&reader, at: index)
             case .dataset:
                 let load = try LoadCommand(from: &reader)
+                // A mirror's scan is logged under its load, so its snapshot must have the beginning.
+                if case .verb(.begin) = load.action { raise(slots[Self.slot(of: load.dataset)], to: index.rawValue) }
                 guard load.appliedRows > 0 || load.action.isCommit else { return true }
                 raise(slots[Self.slot(of: load.dataset)], to: index.rawValue)
                 raise(slots[Self.slot(of: load.dataset) + Self.datasetSlots], to: index.rawValue)

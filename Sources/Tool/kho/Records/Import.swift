@@ -107,12 +107,12 @@ struct ImportCommand: AsyncParsableCommand {
         for attempt in 1... {
             let dataset = try await described(by: client)
             if attempt == 1, !dryRun { watch.tellOnSignal(aborting: dataset.id, by: client) }
-            let options = try await options(for: dataset, by: client)
+            var options = try await options(for: dataset, by: client)
             let mayRepeat = isRepeatable && attempt < ImportFailure.attemptsMax
             do {
-                if try await load(into: dataset, by: client, options, watch, mayRepeat: mayRepeat) { return }
+                if try await load(into: dataset, by: client, &options, watch, mayRepeat: mayRepeat) { return }
             } catch {
-                if watch.effect == .none { await options.queriedIn?.abort() }
+                if watch.effect == .none { await options.begunLoad?.abort() }
                 throw error
             }
         }
@@ -125,10 +125,10 @@ struct ImportCommand: AsyncParsableCommand {
         (options.isDryRun, options.isWhole, options.isPlan, options.overwrites) = (dryRun, whole, diff, overwrite)
         options.readmitted = readmit.map { KeyText.typed($0) }
         guard file == nil, !dryRun else { return options }
-        do throws(KhoError) { options.queriedIn = try await RunningLoad(of: dataset.id, by: client, options) } catch {
+        do throws(KhoError) { options.begunLoad = try await RunningLoad(of: dataset.id, by: client, options) } catch {
             throw CommandError(error)
         }
-        guard options.queriedIn != nil else {
+        guard options.begunLoad != nil else {
             throw .usage("--source needs a cluster at level 8, and a writer whose duplicates of a unique field are not logged")
         }
         return options
@@ -150,10 +150,9 @@ struct ImportCommand: AsyncParsableCommand {
 
     /// Returns false if the load is outdated, and should begin again.
     private func load(
-        into dataset: DatasetDescription, by client: KhoClient, _ options: ImportOptions, _ watch: ImportWatch, mayRepeat: Bool
+        into dataset: DatasetDescription, by client: KhoClient, _ options: inout ImportOptions, _ watch: ImportWatch, mayRepeat: Bool
     ) async throws -> Bool {
-        var options = options
-        let input = try await input(for: dataset, by: client, in: options.queriedIn)
+        let input = try await input(for: dataset, by: client, in: options.begunLoad)
         // --diff shows what would be undone.
         if !(diff || fill != nil) {
             do throws(FileRefusal) {
@@ -169,9 +168,12 @@ struct ImportCommand: AsyncParsableCommand {
             rows = filling
             options.plannedWrite = filling.plannedWrite
         }
-        do throws(KhoError) { try input.prepare(&options, for: dataset, isMirror: mirror) } catch {
-            throw CommandError(error)
-        }
+        do throws(KhoError) {
+            try input.prepare(&options, for: dataset, isMirror: mirror)
+            if mirror, !dryRun, options.begunLoad == nil {
+                options.begunLoad = try await RunningLoad(of: dataset.id, by: client, options)
+            }
+        } catch { throw CommandError(error) }
         let removal = !mirror ? nil : try await Mirroring(
             input, dataset, client, file: name, timeout: transfer.timeout.duration, isDryRun: dryRun, removeAtMost: removeAtMost)
         let files = ImportFiles(rejects: rejects, hasKeys: input.isQuery, watch)
