@@ -21,6 +21,15 @@ import Testing
         #expect(settled(stepMicroseconds: 10_000_000) == 1, "a job always goes on")
     }
 
+    @Test func besideClientsALoadBeginsWithOneStepARound() {
+        func rounds(inWindow bytes: Int) -> [Int] {
+            [0, 199, 200, 400, 600, .max].map { StepPace.steps(inWindow: bytes, ofLoadAfterMilliseconds: $0) }
+        }
+        #expect(rounds(inWindow: BulkWindow.sharedBytes) == [1, 1, 2, 4, 8, 8])
+        #expect(rounds(inWindow: 4 * BulkWindow.stepBytes) == [1, 1, 2, 2, 2, 2])
+        #expect(rounds(inWindow: BulkWindow.wideBytes) == [8, 8, 8, 8, 8, 8])
+    }
+
     @Test func readsThatWaitForAProcessorNarrowItBelowAStep() {
         var window = BulkWindow()
         for (factor, bytes) in [

@@ -107,6 +107,11 @@ extension Replica {
     /// How many steps the next round should have.
     package var roundSteps: Int { StepPace.steps(inWindow: context.bulk.status.windowBytes) }
 
+    /// The same for a load whose first step was proposed so long ago.
+    package func roundSteps(ofLoadAfterMilliseconds milliseconds: Int64) -> Int {
+        StepPace.steps(inWindow: context.bulk.status.windowBytes, ofLoadAfterMilliseconds: milliseconds)
+    }
+
     /// Replicates a round of steps, and answers once they are applied here. It waits while a member is
     /// `StepPace.aheadMax` rounds behind. Only the leader can, and one round at a time; others are refused.
     package func propose(steps: [Command], _ completion: @escaping @Sendable (ProposalResult) -> Void) {

@@ -20,6 +20,13 @@ struct StepPace {
         min(max(1, bytes / aheadMax / BulkWindow.stepBytes), Limits.indexRoundSteps)
     }
 
+    /// The most steps in a round of a load that began so long ago. Lookups wait for a whole round, and the window learns
+    /// of that only at the end of a period. So beside clients a load begins with one step, and doubles that each period.
+    static func steps(inWindow bytes: Int, ofLoadAfterMilliseconds milliseconds: Int64) -> Int {
+        let periods = Int(min(milliseconds / PeerVitals.reportMilliseconds, 16))
+        return min(steps(inWindow: bytes), bytes < BulkWindow.wideBytes ? 1 << periods : .max)
+    }
+
     mutating func note(applied step: LogPosition) {
         rounds.append(step)
         if rounds.count > Self.aheadMax { rounds.removeFirst() }

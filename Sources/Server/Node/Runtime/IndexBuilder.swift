@@ -13,6 +13,12 @@ final class IndexBuilder: Sendable {
         let value: Mutex<Value?> = Mutex(nil)
     }
 
+    /// The load that had the last step, and the time of its first.
+    private struct SteppedLoad {
+        var number: LogIndex?
+        var began: MonotonicTime = .now()
+    }
+
     /// The pause between two polls of the state, if there is nothing to do or a step was refused.
     private static let pauseNanoseconds: UInt64 = 100_000_000
     private static let niceness: Int32 = 5
@@ -45,9 +51,10 @@ final class IndexBuilder: Sendable {
 
     private func run() {
         var idleAt: AppliedState?
+        var load = SteppedLoad()
         while isRunning {
             do throws(StoreError) {
-                if mayWork, try hasWork(idleAt: &idleAt), try step() { continue }
+                if mayWork, try hasWork(idleAt: &idleAt), try step(&load) { continue }
             } catch {
                 if error.isDamage { replica.reportDamage("\(error)") }
             }
@@ -71,7 +78,7 @@ final class IndexBuilder: Sendable {
     }
 
     /// Proposes rounds of steps. Returns false if nothing may be done now, or a step was not applied.
-    private func step() throws(StoreError) -> Bool {
+    private func step(_ load: inout SteppedLoad) throws(StoreError) -> Bool {
         let isLowOnSpace = ask { answer in replica.status { answer($0.isLowOnSpace) } } ?? true
         let work = try store.withReadView { view throws(StoreError) -> (step: Command, count: Int)? in
             if let load = try view.nextLoadStep() { return (.load(load), try view.stepsAhead(of: load)) }
@@ -82,11 +89,17 @@ final class IndexBuilder: Sendable {
         var count = work.count
         // A barrier ends the transaction, and the steps of one transaction share the pages that they copy.
         repeat {
-            let steps = Array(repeating: work.step, count: replica.roundSteps)
+            let steps = Array(repeating: work.step, count: roundSteps(of: work.step, &load))
             guard case .applied? = ask({ replica.propose(steps: steps, $0) }) else { return false }
             count -= steps.count
         } while count > 0
         return passBarrier()
+    }
+
+    private func roundSteps(of step: Command, _ load: inout SteppedLoad) -> Int {
+        guard case .load(let command) = step else { return replica.roundSteps }
+        if load.number != command.load { load = SteppedLoad(number: command.load) }
+        return replica.roundSteps(ofLoadAfterMilliseconds: Int64(MonotonicTime.now().milliseconds(since: load.began)))
     }
 
     /// A storage node shows readers what it has applied only when one of them asks.
