@@ -254,6 +254,8 @@ private final class ScanCursor {
         case .complete: isComplete = true
         case .paused: isComplete = hasAll
         }
+        // The node has ended it, so nothing is left to cancel.
+        if isComplete { self.stream = nil }
     }
 
     /// The node would go on.
