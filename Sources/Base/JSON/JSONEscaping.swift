@@ -50,12 +50,31 @@ package enum JSONEscaping: Sendable, CaseIterable {
     @inline(__always)
     private func candidate(in text: UnsafeRawBufferPointer, from start: Int) -> Int? {
         func isRequired(_ byte: UInt8) -> Bool { byte < 0x20 || byte == 0x22 || byte == 0x5C }
+        var start = start
+        while text.count &- start >= 8, isPlain(text.loadUnaligned(fromByteOffset: start, as: UInt64.self)) {
+            start &+= 8
+        }
         let offsets = start..<text.count
         return switch self {
         case .minimal, .http: offsets.first { isRequired(text[$0]) }
         case .script: offsets.first { isRequired(text[$0]) || text[$0] == UInt8(ascii: "<") }
         case .audit, .terminal: offsets.first { isRequired(text[$0]) || text[$0] == 0x7F || text[$0] >= 0xC2 }
         }
+    }
+
+    /// Whether none of eight bytes is a candidate. A byte's highest bit marks it, and may mark its neighbours too.
+    @inline(__always)
+    private func isPlain(_ bytes: UInt64) -> Bool {
+        let ones: UInt64 = 0x0101_0101_0101_0101
+        func below(_ limit: UInt64, in bytes: UInt64) -> UInt64 { (bytes &- limit &* ones) & ~bytes }
+        func equal(_ byte: UInt64) -> UInt64 { below(1, in: bytes ^ (byte &* ones)) }
+        let further: UInt64 =
+            switch self {
+            case .minimal, .http: 0
+            case .script: equal(0x3C)
+            case .audit, .terminal: equal(0x7F) | bytes
+            }
+        return (below(0x20, in: bytes) | equal(0x22) | equal(0x5C) | further) & (0x80 &* ones) == 0
     }
 
     @inline(__always)

@@ -68,16 +68,16 @@ package struct LineBatch: Sendable {
     /// Adds a part to the `selection` of the last line.
     package mutating func addCriterion(_ name: String, _ value: String) {
         let last: Int = lines.count - 1
-        if lines[last].hasSelection {
-            // The comma replaces the closing brace.
-            details[details.count - 1] = UInt8(ascii: ",")
-        } else {
-            details.append(json: #","selection":{"#)
+        let isFirst: Bool = !lines[last].hasSelection
+        // The comma replaces the closing brace.
+        if !isFirst { details[details.count - 1] = UInt8(ascii: ",") }
+        details.append(bytesMax: 16 + name.quotedBytesMax + value.quotedBytesMax) { end in
+            if isFirst { end.put(json: #","selection":{"#) }
+            end.put(quoting: name)
+            end.put(json: ":")
+            end.put(quoting: value)
+            end.put(json: "}")
         }
-        details.append(quoting: name)
-        details.append(UInt8(ascii: ":"))
-        details.append(quoting: value)
-        details.append(UInt8(ascii: "}"))
         (lines[last].hasSelection, lines[last].details.end) = (true, details.count)
     }
 

@@ -83,6 +83,18 @@ import Testing
         #expect(escaped(bytes + #""abc"#.utf8, rule) == bytes + #"\"abc"#.utf8)
     }
 
+    /// Long texts are searched eight bytes at a time.
+    @Test(arguments: JSONEscaping.allCases)
+    func aCharacterIsEscapedAlikeAtEveryOffset(_ rule: JSONEscaping) {
+        for scalar in ((0...0xA0) + [0x200B, 0x2028] as [UInt32]).compactMap(Unicode.Scalar.init) {
+            let (alone, written) = (Array(String(scalar).utf8), escaped(String(scalar).utf8, rule))
+            for offset in 0...8 {
+                let (before, after) = ([UInt8](repeating: 0x61, count: offset), [UInt8](repeating: 0x21, count: 9))
+                #expect(escaped(before + alone + after, rule) == before + written + after)
+            }
+        }
+    }
+
     @Test(arguments: JSONEscaping.allCases)
     func theReaderGetsTheSameText(_ rule: JSONEscaping) throws {
         let seed = TestSeed.value
