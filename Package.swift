@@ -453,7 +453,7 @@ let testTargets: [Target] = [
             "AdminWire", "KhoClient", "Wire", "TLSServer", "Transport", "Tokens", "Access", "Catalogue", "Records",
             "Cryptography", "Core", "LocalCluster", "TestTLS", "TestSupport", "TestSeed", nio,
         ]),
-    tests("Tests/Server/GateTests", uses: ["Gate"]),
+    tests("Tests/Server/GateTests", uses: ["Gate", "Core", "TestSeed"]),
     tests(
         "Tests/Server/StewardshipTests",
         uses: ["Stewardship", "Store", "AdminWire", "Wire", "Catalogue", "Records", "Cryptography", "Core"]),

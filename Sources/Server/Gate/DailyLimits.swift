@@ -23,7 +23,9 @@ final class DailyLimits {
     /// All that the charges of other processes depend on.
     struct Version: Equatable {
         let turn: Turn
-        let index: LogIndex
+        let policyIndex: LogIndex
+        let level: Level
+        let usage: RecordsDigest
         let overdue: UInt64
     }
 
@@ -51,6 +53,8 @@ final class DailyLimits {
     private(set) var lacksShare: Bool = false
     private let log: DisclosureLog
     @exclusivity(unchecked) private var currentTurn: Turn?
+    /// `ReadView.usageDigest` of the last snapshot.
+    @exclusivity(unchecked) private var usage: (index: LogIndex?, digest: RecordsDigest) = (nil, RecordsDigest())
     /// By account.
     private var known: (version: Version?, allowances: [String: Allowance]) = (nil, [:])
     private var opening: (turn: Turn?, records: [String: UInt64]) = (nil, [:])
@@ -75,7 +79,7 @@ final class DailyLimits {
     /// Returns `LoggedRead.allowances`. They are computed again only for another `Version`.
     func allowances(of plan: LoggedPlan, _ view: borrowing ReadView) throws(StoreError) -> [Allowance?] {
         guard plan.personal.isLimited else { return [] }
-        let version: Version = version(turn, view)
+        let version: Version = try version(turn, view)
         if let known = plan.allowances, known.version == version { return known.records }
         let allowances: [Allowance?] = try plan.personal.rights.map { right throws(StoreError) in
             guard let code = right.account, right.recordsADay != nil else { return nil }
@@ -85,8 +89,11 @@ final class DailyLimits {
         return allowances
     }
 
-    private func version(_ turn: Turn, _ view: borrowing ReadView) -> Version {
-        Version(turn: turn, index: view.state.position.index, overdue: charges.overdue.load(ordering: .relaxed))
+    private func version(_ turn: Turn, _ view: borrowing ReadView) throws(StoreError) -> Version {
+        if usage.index != view.state.position.index { usage = (view.state.position.index, try view.usageDigest()) }
+        return Version(
+            turn: turn, policyIndex: view.state.policyIndex, level: view.level, usage: usage.digest,
+            overdue: charges.overdue.load(ordering: .relaxed))
     }
 
     private func allowance(of code: String, _ version: Version, _ view: borrowing ReadView) throws(StoreError)
@@ -97,7 +104,7 @@ final class DailyLimits {
         if let allowance = known.allowances[code] { return allowance }
         if opening.turn != turn { opening = (turn, log.opening(on: turn.day)) }
         let (shares, before) = (try view.shares(of: code, on: turn.day), opening.records[code] ?? 0)
-        let isShared: Bool = view.catalogue.level.sharesLimits
+        let isShared: Bool = view.level.sharesLimits
         // A share belongs to one log, so that of a log which this process has left counts as another node's.
         let own: [UInt64] = isShared ? turn.logs.suffix(1) : turn.logs
         let allowance = Allowance(

@@ -162,7 +162,7 @@ package final class DisclosureGate: @unchecked Sendable {
         let start: Int = outbox.frames.count
         // An error is small, whatever the client accepts.
         try? outbox.frames.writeFrame(error, stream: stream)
-        if let ticket = outbox.errorTickets.removeValue(forKey: stream) { hold(from: start, of: outbox, until: ticket) }
+        if let ticket = outbox.errorTickets.remove(stream) { hold(from: start, of: outbox, until: ticket) }
         return error
     }
 

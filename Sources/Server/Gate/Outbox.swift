@@ -22,7 +22,7 @@ package protocol OutboxDelegate: AnyObject {
     @exclusivity(unchecked) @usableFromInline var frames: ByteWriter = ByteWriter()
     @exclusivity(unchecked) @usableFromInline var held: HeldAnswers = HeldAnswers()
     /// By stream, the ticket that an error must wait for.
-    var errorTickets: [UInt32: UInt64] = [:]
+    @exclusivity(unchecked) var errorTickets: StreamTable<UInt64> = StreamTable()
     /// The stream whose `DUPLICATE` has just got its line, or needs none.
     var loggedDuplicate: UInt32?
     var loadLine: LoadLine?
@@ -86,7 +86,7 @@ package protocol OutboxDelegate: AnyObject {
     package func shrink() {
         if frames.bytes.isEmpty { frames = ByteWriter() }
         if held.isEmpty { held = HeldAnswers() }
-        if errorTickets.isEmpty { errorTickets = [:] }
+        if errorTickets.isEmpty { errorTickets = StreamTable() }
     }
 
     /// Drops the held frames and the delegate, when the connection has ended.

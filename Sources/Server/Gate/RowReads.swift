@@ -50,7 +50,7 @@ extension GatedRead {
             if !isAsked, let receipt = try logMirror(in: read, through: search.plan, view) {
                 batch.receipt = receipt
             } else {
-                read.isLookup = search.isLookup && view.catalogue.level.logsLookupsInOneLine
+                read.isLookup = search.isLookup && view.level.logsLookupsInOneLine
                 try logQuery(message.paging, query, in: read, view)
             }
             batch.isQueryLogged = true

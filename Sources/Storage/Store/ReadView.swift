@@ -16,6 +16,8 @@ package struct ReadView: ~Copyable {
 
     /// The catalogue of this snapshot.
     package var catalogue: Catalogue { kept.value }
+    /// Its level. A caller in another module would copy the whole catalogue to read that.
+    package var level: Level { kept.value.level }
 
     /// Looks a record up and calls with what the plan shows of it. Nil if there is none or the plan hides it: the same
     /// answer. About a microsecond.

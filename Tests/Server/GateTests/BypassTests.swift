@@ -35,7 +35,7 @@ import Testing
         // It does not wait for the line.
         ("batch.receipt.ticket = 0", "'receipt' is inaccessible"),
         ("_ = outbox.held", "'held' is inaccessible"),
-        ("outbox.errorTickets = [:]", "'errorTickets' is inaccessible"),
+        ("outbox.errorTickets[1] = nil", "'errorTickets' is inaccessible"),
         ("gate.durableTicket = 9", "'durableTicket' setter is inaccessible"),
         // It does not wait for the barrier.
         ("_ = early.frame", "'frame' is inaccessible"),

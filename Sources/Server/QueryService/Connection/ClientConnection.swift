@@ -24,7 +24,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     /// Streams whose answers are no longer wanted.
     @exclusivity(unchecked) private var cancelled: Set<UInt32> = []
     /// The scans in flight, by stream.
-    @exclusivity(unchecked) private(set) var scans: [UInt32: ScanState] = [:]
+    @exclusivity(unchecked) private(set) var scans: StreamTable<ScanState> = StreamTable()
     @exclusivity(unchecked) private(set) var isOpen: Bool = true
     @exclusivity(unchecked) var lanes: TurnScheduler.Lanes = TurnScheduler.Lanes()
     @exclusivity(unchecked) var tracer: RequestTracer
@@ -56,7 +56,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
 
     func closed() {
         guard isOpen else { return }
-        (isOpen, scans) = (false, [:])
+        (isOpen, scans) = (false, StreamTable())
         while let request = queue.next() { WorkItem(connection: self, request: request).abandon() }
         queue.removeAll()
         reader.close()
@@ -345,7 +345,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
         guard isGreeted else { return close() }
         guard state.drain(reason) else { return }
         announce(.goAway(GoAway(reason: reason)))
-        for (stream, scan) in scans where !scan.isStepping { fail(stream, WireError(reason)) }
+        for (stream, scan) in scans.entries where !scan.isStepping { fail(stream, WireError(reason)) }
         worker.watches.wakeAll(of: self)
         flushOutgoing()
         if state.isDrained { finish() }
@@ -384,7 +384,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
         guard state.requestsInFlight == 0 else { return }
         memory.shrink()
         tracer.shrink()
-        (scans, cancelled) = ([:], [])
+        (scans, cancelled) = (StreamTable(), [])
     }
 
     /// Bytes of answers that wait, here and in the channel.
@@ -392,8 +392,8 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
 
     var load: QueryLoad {
         QueryLoad(
-            connections: 1, requestsUnderWay: state.requestsInFlight, scans: scans.count, requestsKeptBack: queue.count,
-            receivedBytes: reader.pendingBytes, heldBytes: memory.countedBytes,
+            connections: 1, requestsUnderWay: state.requestsInFlight, scans: scans.entries.count,
+            requestsKeptBack: queue.count, receivedBytes: reader.pendingBytes, heldBytes: memory.countedBytes,
             outgoingBytes: outgoingBytes + outbox.heldBytes, paused: socket.isWritable ? 0 : 1)
     }
 }

@@ -28,7 +28,7 @@ final class ClientIdentity {
     /// The same after the connection's end. They still name the callers of its last requests.
     private var formerHandles: PresentedHandles?
     /// The contexts of the requests in flight that have one, by stream.
-    @exclusivity(unchecked) private var contexts: [UInt32: RequestContext] = [:]
+    @exclusivity(unchecked) private var contexts: StreamTable<RequestContext> = StreamTable()
 
     init(remote: String, trust: PeerTrust, loop: LoopContext) {
         (self.remote, self.trust, self.loop) = (remote, trust, loop)
@@ -178,10 +178,10 @@ final class ClientIdentity {
     func hasContext(on stream: UInt32) -> Bool { !contexts.isEmpty && contexts[stream] != nil }
     @inline(__always) @discardableResult
     func removeContext(on stream: UInt32) -> RequestContext? {
-        contexts.isEmpty ? nil : contexts.removeValue(forKey: stream)
+        contexts.isEmpty ? nil : contexts.remove(stream)
     }
 
-    func shrink() { if contexts.isEmpty { contexts = [:] } }
+    func shrink() { if contexts.isEmpty { contexts = StreamTable() } }
 
     /// Returns what the token of a presented handle says of every request.
     func signedContext(of handle: UInt32?) -> RequestContext {

@@ -1,4 +1,5 @@
 import Core
+import Gate
 import Reads
 import Records
 import TLSServer
@@ -13,10 +14,7 @@ struct RequestTracer {
     private let loop: LoopContext
     private let identity: ClientIdentity
     private let slowNanoseconds: UInt64
-    /// By stream, the position of its trace, or -1. A client may use high streams for few requests.
-    private var slots: [Int16] = []
-    private var traces: [RequestTrace] = []
-    private var freeSlots: [Int16] = []
+    private var traces: StreamTable<RequestTrace> = StreamTable()
     /// The requests whose answers wait for the disclosure log, by ascending ticket.
     private var held: [(ticket: UInt64, request: NotableRequest)] = []
     /// By stream, the ticket of a scan's last batch, while that is held and the scan has no credit.
@@ -47,10 +45,7 @@ struct RequestTracer {
         guard let operation = RequestMetrics.Operation(opcode) else { return }
         var trace = newTrace(operation, body)
         trace.stopwatch.enter(.queue, at: .now())
-        if Int(stream) >= slots.count { slots += repeatElement(-1, count: Int(stream) + 16 - slots.count) }
-        let slot = freeSlots.popLast() ?? Int16(traces.count)
-        if Int(slot) < traces.count { traces[Int(slot)] = trace } else { traces.append(trace) }
-        slots[Int(stream)] = slot
+        traces[stream] = trace
     }
 
     private func newTrace(_ operation: RequestMetrics.Operation, _ body: ByteReader) -> RequestTrace {
@@ -63,15 +58,9 @@ struct RequestTracer {
         return trace
     }
 
-    private func slot(of stream: UInt32) -> Int? {
-        Int(stream) < slots.count && slots[Int(stream)] >= 0 ? Int(slots[Int(stream)]) : nil
-    }
-
     /// Changes the stream's trace, if it has one.
     @inline(__always)
-    mutating func update(_ stream: UInt32, _ change: (inout RequestTrace) -> Void) {
-        if let slot = slot(of: stream) { change(&traces[slot]) }
-    }
+    mutating func update(_ stream: UInt32, _ change: (inout RequestTrace) -> Void) { traces.update(stream, change) }
 
     mutating func enter(_ phase: Stopwatch.Phase, on stream: UInt32, at now: MonotonicTime = .now()) {
         update(stream) { $0.stopwatch.enter(phase, at: now) }
@@ -135,11 +124,10 @@ struct RequestTracer {
 
     /// Removes the stream's trace. Any further time counts as `sync`.
     private mutating func take(_ stream: UInt32) -> RequestTrace {
-        if let slot = slot(of: stream) {
+        if var trace = traces.remove(stream) {
             if !heldScans.isEmpty { heldScans[stream] = nil }
-            freeSlots.append(exchange(&slots[Int(stream)], with: -1))
-            traces[slot].stopwatch.enter(.sync, at: .now())
-            return traces[slot]
+            trace.stopwatch.enter(.sync, at: .now())
+            return trace
         }
         guard let gets, case let .gets(batch) = gets.body, let get = batch.lastTaken else {
             return RequestTrace(operation: .get)
@@ -174,7 +162,7 @@ struct RequestTracer {
     /// Ends all requests but the GETs, which the worker still has, and notes a certificate that TLS has refused.
     mutating func close(after refusal: TLSSocket.Refusal?) {
         if let refusal { note(refusal) }
-        for stream in slots.indices where slots[stream] >= 0 { abandon(UInt32(stream)) }
+        for stream in traces.entries.map(\.stream).sorted() { abandon(stream) }
         for index in held.indices where held[index].request.error == 0 {
             (held[index].request.error, held[index].request.reason) = (ErrorCode.cancelled.rawValue, Self.closed)
         }
@@ -195,7 +183,7 @@ struct RequestTracer {
 
     /// Frees the tables. No request may be in flight.
     mutating func shrink() {
-        (slots, traces, freeSlots) = ([], [], [])
+        traces = StreamTable()
         if held.isEmpty { held = [] }
     }
 

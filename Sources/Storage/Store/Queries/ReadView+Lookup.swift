@@ -13,6 +13,8 @@ package final class LookupBuffer {
     @exclusivity(unchecked) fileprivate var bytes: [UInt8] = []
     /// Where each key is in `bytes`.
     @exclusivity(unchecked) fileprivate var keys: [Range<Int>] = []
+    /// Whether the indexes that were asked for are usable at one log index. Many plans share an index.
+    fileprivate var usable: (at: LogIndex?, indexes: [UInt32: Bool]) = (nil, [:])
 
     /// Creates an empty buffer.
     package init() {}
@@ -77,7 +79,7 @@ extension ReadView {
     package func search(_ lookup: BoundLookup, rows: Int, in buffer: LookupBuffer) throws(StoreError) -> QueryPlan? {
         Self.check(lookup.plan, state.policyIndex)
         let prepared: PreparedLookup = lookup.prepared
-        guard try isCurrent(prepared) else {
+        guard try isCurrent(prepared, buffer) else {
             lookup.plan.forget(prepared)
             return nil
         }
@@ -101,9 +103,15 @@ extension ReadView {
     }
 
     /// Whether planning would choose the same index in this snapshot. A build ends without a change of the policy.
-    private func isCurrent(_ lookup: PreparedLookup) throws(StoreError) -> Bool {
+    private func isCurrent(_ lookup: PreparedLookup, _ buffer: LookupBuffer) throws(StoreError) -> Bool {
         if lookup.checkedAt == state.position.index { return true }
-        for (index, isUsable) in lookup.statuses where try status(of: index).isUsable != isUsable { return false }
+        if buffer.usable.at != state.position.index { buffer.usable = (state.position.index, [:]) }
+        for (index, isUsable) in lookup.statuses {
+            let known: Bool? = buffer.usable.indexes[index.id]
+            let isUsableNow: Bool = if let known { known } else { try status(of: index).isUsable }
+            if known == nil { buffer.usable.indexes[index.id] = isUsableNow }
+            guard isUsableNow == isUsable else { return false }
+        }
         lookup.checkedAt = state.position.index
         return true
     }

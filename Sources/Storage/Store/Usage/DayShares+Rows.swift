@@ -26,6 +26,11 @@ extension ReadView {
         try DayShares(of: account, on: day, catalogue, reader.transaction, databases)
     }
 
+    /// The digest of all marks, charges and shares. While it and the catalogue stay the same, so do all `shares`.
+    package func usageDigest() throws(StoreError) -> RecordsDigest {
+        try SummedDatabase.usage.statistics(reader.transaction, databases).digest
+    }
+
     /// The accounts whose shares this log is asked to give back. Costs one seek.
     package func recalledAccounts(ofLog log: UInt64, on day: LocalDay) throws(StoreError) -> [String] {
         try UsageRows.rows(UsageRows.recallKey(day: day, log: log), reader.transaction, databases)
