@@ -142,7 +142,10 @@ final class LogWriter {
         }
         guard let nanoseconds = try file?.write(batch) else { unreachable("a batch without a file") }
         var records: Int = 0
-        for (head, keys, _) in lines where head.event == .read && !head.isNotFound { records += Int(keys) }
+        for (head, charge, _) in lines where head.event == .read && !head.isNotFound {
+            // A lookup's line is charged for its question too.
+            records += Int(charge) - (head.isLookup ? 1 : 0)
+        }
         return (batch.count, records, lines.count { $0.head.event == .dropped }, nanoseconds)
     }
 

@@ -170,6 +170,7 @@ import Testing
         (lookup.askedFields, lookup.selection) = (["name"], [.init("filter", "name = 'An'")])
         #expect(try log.answer { log.append([lookup], done: $0) })
         log.stop()
+        #expect(Int(log.metrics.records) == Int(keys))
         let next: DisclosureLog = rig.open()
         #expect(next.chargedAtOpening.map(\.records) == [keys + 1])
         next.stop()
