@@ -4,7 +4,8 @@ import KhoClient
 
 /// An import's load, from its beginning to its outcome. Owned by the `Importer`.
 package struct RunningLoad: Sendable {
-    let number: LogIndex
+    /// The log index of its beginning.
+    package let number: LogIndex
     /// What the batches so far add up to.
     var commit: LoadVerb.Commit = LoadVerb.Commit()
     private let client: KhoClient

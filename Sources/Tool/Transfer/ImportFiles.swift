@@ -66,6 +66,9 @@ package final class ImportWatch: Sendable {
 
     package var effect: ImportProgress.Effect { known.withLock { $0.effect } }
 
+    /// Notes a load that has begun before its importer.
+    package func note(begun load: RunningLoad?) { known.withLock { $0.load = load?.number } }
+
     /// - Parameter isComplete: no batch is in flight or has an unknown outcome.
     package func sentences(isComplete: Bool) -> [Message] {
         let progress = known.withLock { $0 }

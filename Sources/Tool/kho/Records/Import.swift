@@ -107,7 +107,14 @@ struct ImportCommand: AsyncParsableCommand {
         for attempt in 1... {
             let dataset = try await described(by: client)
             if attempt == 1, !dryRun { watch.tellOnSignal(aborting: dataset.id, by: client) }
-            var options = try await options(for: dataset, by: client)
+            var options = importOptions
+            if file == nil, !dryRun {
+                options.begunLoad = try await beginLoad(of: dataset, by: client, options, watch)
+                guard options.begunLoad != nil else {
+                    throw CommandError.usage(
+                        "--source needs a cluster at level 8, and a writer whose duplicates of a unique field are not logged")
+                }
+            }
             let mayRepeat = isRepeatable && attempt < ImportFailure.attemptsMax
             do {
                 if try await load(into: dataset, by: client, &options, watch, mayRepeat: mayRepeat) { return }
@@ -118,20 +125,26 @@ struct ImportCommand: AsyncParsableCommand {
         }
     }
 
-    /// With a source, it begins the load.
-    private func options(for dataset: DatasetDescription, by client: KhoClient) async throws(CommandError) -> ImportOptions {
+    private var importOptions: ImportOptions {
         var options = ImportOptions()
         (options.batchRecords, options.concurrency, options.timeout) = (batch, concurrency, transfer.timeout.duration)
         (options.isDryRun, options.isWhole, options.isPlan, options.overwrites) = (dryRun, whole, diff, overwrite)
         options.readmitted = readmit.map { KeyText.typed($0) }
-        guard file == nil, !dryRun else { return options }
-        do throws(KhoError) { options.begunLoad = try await RunningLoad(of: dataset.id, by: client, options) } catch {
-            throw CommandError(error)
-        }
-        guard options.begunLoad != nil else {
-            throw .usage("--source needs a cluster at level 8, and a writer whose duplicates of a unique field are not logged")
-        }
         return options
+    }
+
+    /// Begins the load before a query or a mirror's scan. Nil if the cluster takes none.
+    private func beginLoad(
+        of dataset: DatasetDescription, by client: KhoClient, _ options: ImportOptions, _ watch: ImportWatch
+    ) async throws(CommandError) -> RunningLoad? {
+        let load: RunningLoad?
+        do throws(KhoError) { load = try await RunningLoad(of: dataset.id, by: client, options) } catch {
+            var failure = interrupted(.client(error), nil, .none)
+            failure.details += watch.sentences(isComplete: true)
+            throw failure
+        }
+        watch.note(begun: load)
+        return load
     }
 
     private func input(for dataset: DatasetDescription, by client: KhoClient, in load: RunningLoad?) async throws -> OpenedFile {
@@ -168,12 +181,12 @@ struct ImportCommand: AsyncParsableCommand {
             rows = filling
             options.plannedWrite = filling.plannedWrite
         }
-        do throws(KhoError) {
-            try input.prepare(&options, for: dataset, isMirror: mirror)
-            if mirror, !dryRun, options.begunLoad == nil {
-                options.begunLoad = try await RunningLoad(of: dataset.id, by: client, options)
-            }
-        } catch { throw CommandError(error) }
+        do throws(KhoError) { try input.prepare(&options, for: dataset, isMirror: mirror) } catch {
+            throw CommandError(error)
+        }
+        if mirror, !dryRun, options.begunLoad == nil {
+            options.begunLoad = try await beginLoad(of: dataset, by: client, options, watch)
+        }
         let removal = !mirror ? nil : try await Mirroring(
             input, dataset, client, file: name, timeout: transfer.timeout.duration, isDryRun: dryRun, removeAtMost: removeAtMost)
         let files = ImportFiles(rejects: rejects, hasKeys: input.isQuery, watch)
@@ -261,9 +274,9 @@ struct ImportCommand: AsyncParsableCommand {
         } catch { throw CommandError(error) }
     }
 
-    private func interrupted(_ failure: ImportFailure, _ files: ImportFiles, _ effect: ImportProgress.Effect) -> CommandError {
+    private func interrupted(_ failure: ImportFailure, _ files: ImportFiles?, _ effect: ImportProgress.Effect) -> CommandError {
         switch failure {
-        case let .journal(failure): return files.failure ?? .file(failure)
+        case let .journal(failure): return files?.failure ?? .file(failure)
         case let .file(refusal):
             var error = CommandError(refusal, file: name)
             guard refusal.line > 0, let file else { return error }
