@@ -134,6 +134,42 @@ import Testing
         #expect(try caller.prepared("day = 1", rows: 15) == nil)
     }
 
+    /// A damaged key could lead a search past the entries that it looks for.
+    @Test(arguments: [1, 3]) func aDamagedNeighbourFailsALookup(_ neighbour: Int) throws {
+        let world = try world()
+        try world.index([["day"]])
+        try world.set((0..<5).map { ("k\($0)", row(day: $0)) })
+        let caller = try Caller(world)
+        #expect(try caller.ordinary("day = 2")?.rows.count == 1)
+        try world.fixture.tamper(world.fixture.entryKeys[neighbour], [0, 0, 0, 0])
+        #expect(throws: IndexKey.damage) { try caller.prepared("day = 2") }
+    }
+
+    @Test func aWrongEntryShowsNoRecord() throws {
+        let world = try world()
+        try world.index([["day"]])
+        try world.set((0..<2).map { ("k\($0)", row(day: $0)) })
+        let caller = try Caller(world)
+        let right = try #require(try caller.ordinary("day = 0"))
+        let wrong: [UInt8] = Array(try world.fixture.entryKeys[0].dropLast()) + [UInt8(ascii: "1")]
+        try world.fixture.tamper(wrong, IndexKey.prefix(of: CRC32C.of(wrong)))
+        let found = try #require(try caller.prepared("day = 0"))
+        #expect(found.effort.entries == 2 && found.rows == right.rows)
+    }
+
+    /// The damage shows that the second range is read, although the first has too many entries.
+    @Test func everyRangeIsSearched() throws {
+        let world = try world(where: "commune IN ('219', '221')")
+        try world.index([["day", "commune"]])
+        try world.set((0..<20).map { ("k\($0)", row(day: 1)) })
+        try world.set([("k20", [.string("221"), .null, .int64(1)])])
+        let caller = try Caller(world)
+        #expect(try caller.ordinary("day = 1")?.rows.count == 21)
+        #expect(try caller.prepared("day = 1") == nil)
+        try world.fixture.tamper(world.fixture.entryKeys[20], [0, 0, 0, 0])
+        #expect(throws: IndexKey.damage) { try caller.prepared("day = 1") }
+    }
+
     @Test func aPlanKeepsItsLastEightShapesToItself() throws {
         let world = try world()
         try world.index([["day"]])
