@@ -47,7 +47,13 @@ package final class ImportFiles: ImportJournal {
         }
     }
 
-    package func note(_ progress: ImportProgress) { watch.known.withLock { $0 = progress } }
+    /// Does not return once a signal is ending the process, so that no commit follows "nothing was written".
+    package func note(_ progress: ImportProgress) {
+        let interruption: Interruption? = watch.interruption.withLock { $0 }
+        interruption?.hold()
+        watch.known.withLock { $0 = progress }
+        interruption?.allow()
+    }
 
     /// Gives the list its name.
     package func finish() throws(CommandError) {
@@ -59,6 +65,7 @@ package final class ImportFiles: ImportJournal {
 /// What an import has done so far, for its error or for Ctrl-C.
 package final class ImportWatch: Sendable {
     fileprivate let known: Mutex<ImportProgress> = .init(ImportProgress())
+    fileprivate let interruption: Mutex<Interruption?> = Mutex(nil)
     private let dataset: String
 
     /// - Parameter dataset: its code.
@@ -88,7 +95,7 @@ package final class ImportWatch: Sendable {
 
     /// Has Ctrl-C and its like abort the load and tell what is written, before they end the process.
     package func tellOnSignal(aborting id: DatasetID, by client: KhoClient) {
-        _ = Interruption(ignoresWriteSignals: false) { [self] in
+        let taken = Interruption(ignoresWriteSignals: false) { [self] in
             let progress = known.withLock { $0 }
             if progress.effect == .none, let load = progress.load {
                 let done = DispatchSemaphore(value: 0)
@@ -101,5 +108,6 @@ package final class ImportWatch: Sendable {
             // The import may have committed first.
             for sentence in sentences(isComplete: false) { StandardStreams.note(sentence) }
         }
+        interruption.withLock { $0 = taken }
     }
 }

@@ -27,11 +27,22 @@ final class Interruption: Sendable {
             source.setEventHandler { [self] in
                 _ = source
                 if turn.wait(timeout: .now() + .seconds(Self.waitSeconds)) == .success { cleanUp() }
-                signal(number, SIG_DFL)
-                kill(getpid(), number)
+                Self.end(by: number)
             }
             source.resume()
         }
+    }
+
+    /// Ends the process by a signal to this thread. One to the process could go to its dispatch source again.
+    private static func end(by number: Int32) -> Never {
+        var signals = sigset_t()
+        sigemptyset(&signals)
+        sigaddset(&signals, number)
+        signal(number, SIG_DFL)
+        pthread_sigmask(SIG_UNBLOCK, &signals, nil)
+        raise(number)
+        // Process 1 ignores it.
+        _exit(128 + number)
     }
 
     /// Begins a piece of work. Does not return once a signal is ending the process.
