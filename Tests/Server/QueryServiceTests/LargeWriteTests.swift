@@ -145,7 +145,8 @@ import Wire
 
     private func lookedOn(_ world: World, after reads: Int, of houses: DatasetID, by reader: KhoClient) async throws -> Int {
         let before = await world.server.turns().reduce(0) { $0 + $1.lookedOn }
-        for _ in 0..<reads { _ = try await reader.get(World.key(0), from: houses) }
+        // A key that nobody writes. A record would be logged, and no loop looks on while a line waits for its sync.
+        for _ in 0..<reads { _ = try await reader.get(World.key(500), from: houses) }
         return await world.server.turns().reduce(0) { $0 + $1.lookedOn } - before
     }
 
