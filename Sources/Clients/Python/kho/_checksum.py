@@ -3,6 +3,7 @@
 from __future__ import annotations
 
 import functools
+import struct
 from typing import Final
 
 #: The polynomial of CRC-32C, reflected.
@@ -26,6 +27,9 @@ def _masks() -> list[int]:
 
 
 _MASKS: Final = _masks()
+_COUNTS: Final = struct.Struct("<32H")
+#: Turns a count's lowest byte into the binary digit of its parity.
+_PARITY: Final = b"01" * 128
 
 
 def crc32c(data: bytes, checksum: int = 0) -> int:
@@ -41,10 +45,9 @@ def crc32c(data: bytes, checksum: int = 0) -> int:
         block = data[start : start + _LANE]
         size = 8 * len(block)
         bits = int.from_bytes(block) ^ int.from_bytes(register.to_bytes(4, "little")) << size >> 32
-        parities = 0
-        for mask in _MASKS:
-            parities += parities + ((bits & mask).bit_count() & 1)
-        register = parities ^ register >> size
+        # No loop of the interpreter, which would take as long again.
+        counts = _COUNTS.pack(*map(int.bit_count, map(bits.__and__, _MASKS)))
+        register = int(counts[::2].translate(_PARITY), 2) ^ register >> size
     return register ^ 0xFFFFFFFF
 
 

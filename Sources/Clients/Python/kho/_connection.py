@@ -106,6 +106,8 @@ class Connection:
         self._queue: list[tuple[int, int, bytes, Request | None]] = []
         self._state = State()
         self._splitter = Splitter()
+        #: What the socket is read into. `recv` would map and unmap as much memory for each answer.
+        self._received = memoryview(bytearray(1 << 18))
         self._requests: dict[int, Request] = {}
         self._is_read = False
         #: Why the client has left it; empty if it has not.
@@ -437,7 +439,7 @@ class Connection:
 
     def _read(self) -> None:
         """Hands out the frames in the bytes that have come. One thread at a time."""
-        data = self._socket.recv(1 << 18)
+        data = self._received[: self._socket.recv_into(self._received)]
         self._end_silence()
         if not data:
             raise Lost("the node closed the connection", True)

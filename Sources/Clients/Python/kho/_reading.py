@@ -306,8 +306,11 @@ class Reader(Asker):
         change after its first record."""
         if limit is not None and not 0 <= limit < 1 << 32:
             raise Invalid("a limit is a number from 0 to 4294967295")
-        selection = functools.partial(encode_selection, prefix, start, stop, where)
-        selection()
+        whole = encode_selection(prefix, start, stop, where)
+
+        def selection(at: bytes | None) -> bytes:
+            return whole if at is None else encode_selection(prefix, start, stop, where, at)
+
         wanted = None if fields is None else checked_texts(fields, "fields")
         return self._scan(dataset, selection, where, encode_column(order), limit, wanted, max_age, deadline)
 
@@ -346,7 +349,7 @@ class Reader(Asker):
     def _scan(
         self,
         code: str,
-        selection: Callable[..., bytes],
+        selection: Callable[[bytes | None], bytes],
         where: str,
         order: bytes,
         limit: int | None,
@@ -364,7 +367,7 @@ class Reader(Asker):
 
         def body() -> bytes:
             head = encode_preamble(reading.known.dataset.number, max_age, reading.known.numbers(wanted), self._context)
-            return head + selection(at=at) + struct.pack(">IHH", left or 0, 0, _SCAN_CREDIT_FIRST) + bytes16(token)
+            return head + selection(at) + struct.pack(">IHH", left or 0, 0, _SCAN_CREDIT_FIRST) + bytes16(token)
 
         with contextlib.closing(stream):
             while left != 0:

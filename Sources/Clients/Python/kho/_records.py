@@ -29,7 +29,7 @@ def _read_double(data: bytes) -> float:
 
 
 def _read_decimal(data: bytes) -> decimal.Decimal:
-    return decimal.Decimal(read_int(data[1:])).scaleb(-data[0], _EXACT)
+    return decimal.Decimal(int.from_bytes(data[1:], signed=True)).scaleb(-data[0], _EXACT)
 
 
 def _read_list(data: bytes) -> list[str]:
@@ -37,7 +37,7 @@ def _read_list(data: bytes) -> list[str]:
     return [body.text() for _ in range(body.number(2))]
 
 
-#: By the kind's number: the bytes that a value has, None for any number, and what reads them.
+#: By the number of each kind but text: the bytes that a value has, None for any number, and what reads them.
 _READERS: Final[dict[int, tuple[int | None, Any]]] = {
     1: (1, _read_bool),
     2: (8, read_int),
@@ -45,7 +45,6 @@ _READERS: Final[dict[int, tuple[int | None, Any]]] = {
     4: (9, _read_decimal),
     5: (4, read_date),
     6: (8, lambda data: moment_of(read_int(data))),
-    7: (None, bytes.decode),
     8: (None, bytes),
     9: (None, _read_list),
 }
@@ -67,17 +66,24 @@ def decode_record(
         for number, kind, length in _RECORD_FIELD.iter_unpack(data[start + 32 : place]):
             name = names.get(number)
             if length >= 0:
-                content = data[place : place + length]
+                first = place
                 place += length
+                # Most values are texts.
+                if kind == 7:
+                    if name is not None:
+                        record[name] = data[first:place].decode()
+                    continue
                 fixed, read = _READERS[kind]
-                if place > end or fixed is not None and fixed != length:
+                if fixed is not None and fixed != length:
                     raise Violation(BAD_BODY)
                 if name is not None:
-                    record[name] = read(content)
+                    record[name] = read(data[first:place])
             elif length < -3:
                 raise Violation(BAD_BODY)
             elif name is not None and length < -1:
                 record[name] = WITHHELD if length == -2 else MASKED
+        if place > end:
+            raise Violation(BAD_BODY)
     except (struct.error, ValueError, LookupError, OverflowError):
         raise Violation(BAD_BODY) from None
     return record

@@ -67,15 +67,17 @@ def encode_selection(
     prefix: str = "", start: str = "", stop: str | None = None, where: str = "", at: bytes | None = None
 ) -> bytes:
     """`at`: begins at this key instead of at `start`."""
+    condition = bytes16(utf8(where, 8192, "a condition"))
+    if prefix == start == "" and stop is None and at is None:
+        return bytes(5) + condition
     first = utf8(start, 507, "start") if at is None else at
     end = b"\0" if stop is None else b"\1" + bytes16(utf8(stop, 507, "stop"))
-    return bytes16(utf8(prefix, 507, "a prefix")) + bytes16(first) + end + bytes16(utf8(where, 8192, "a condition"))
+    return bytes16(utf8(prefix, 507, "a prefix")) + bytes16(first) + end + condition
 
 
 def encode_column(text: str) -> bytes:
     """The order that ends a SCAN, or the group that ends a COUNT; nothing for none."""
-    data = utf8(text, 200, "an order or a group")
-    return bytes16(data) if data else b""
+    return b"" if text == "" else bytes16(utf8(text, 200, "an order or a group"))
 
 
 def encode_watch(prefix: str, from_now: bool, milliseconds: int, rows: int, position: bytes) -> bytes:

@@ -27,7 +27,7 @@ def read_int(data: bytes) -> int:
 
 
 def read_date(data: bytes) -> datetime.date:
-    return datetime.date.fromordinal(DAYS + read_int(data))
+    return datetime.date.fromordinal(DAYS + int.from_bytes(data, signed=True))
 
 
 def plain_value(value: Any) -> Any:
