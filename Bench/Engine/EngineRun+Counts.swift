@@ -38,9 +38,9 @@ extension EngineRun {
         var loggedLookup: Double
         var searchedName: Double
 
-        package static let allocations = Bounds(get: 0.06, maskedGet: 0.06, filteredGet: 0.06, scanned: 0.01, put64: 0.2, put1: 2, sessionPut: 3.5, changePut64: 0.2, changePut1: 2.5, loggedLookup: 10, searchedName: 0.01)
+        package static let allocations = Bounds(get: 0.06, maskedGet: 0.06, filteredGet: 0.06, scanned: 0.01, put64: 0.2, put1: 2, sessionPut: 3.5, changePut64: 0.2, changePut1: 2.5, loggedLookup: 5.5, searchedName: 0.01)
         /// By callgrind, whose processor is the same on every machine.
-        package static let instructions = Bounds(get: 4_600, maskedGet: 5_300, filteredGet: 4_350, scanned: 1_370, put64: 7_550, put1: 12_850, sessionPut: 20_300, changePut64: 8_650, changePut1: 19_400, loggedLookup: 58_000, searchedName: 2_050)
+        package static let instructions = Bounds(get: 4_600, maskedGet: 5_300, filteredGet: 4_350, scanned: 1_370, put64: 7_550, put1: 12_850, sessionPut: 20_300, changePut64: 8_650, changePut1: 19_400, loggedLookup: 56_000, searchedName: 2_050)
     }
 
     /// A figure that does not depend on the machine, and its bound.

@@ -2,6 +2,7 @@ import Access
 import Core
 import Disclosures
 import Gate
+import Reads
 import Store
 import Synchronization
 import Threads
@@ -17,6 +18,8 @@ final class LoggedLookups: OutboxDelegate {
     }
 
     private static let batch: Int = 64
+    /// The lookups that a connection sends together.
+    private static let together: Int = 16
     private static let citizens: Int = 2_048
 
     private let store: StateStore
@@ -27,9 +30,9 @@ final class LoggedLookups: OutboxDelegate {
     private let gate: DisclosureGate
     private let mailbox: Mailbox = Mailbox()
     private let outbox: Outbox = Outbox()
-    private let buffer: LookupBuffer = LookupBuffer()
+    private let ahead: LookupsAhead = LookupsAhead()
     private var plans: PlanCache = PlanCache()
-    private var context: RequestContext = RequestContext()
+    private var contexts: StreamTable<RequestContext> = StreamTable()
 
     /// Adds the citizens to the state, and opens a log beside it. Its clock stands still.
     init(_ data: EngineData, batches: Int) throws {
@@ -55,7 +58,7 @@ final class LoggedLookups: OutboxDelegate {
         outbox.delegate = self
         // Without a share these are refused, and ask for one. The first share of each system lasts for the whole run.
         try store.withReadView { view throws(StoreError) in
-            for request in requests.prefix(2 * Self.batch) { _ = try? lookUp(request, on: 1, view) }
+            for number in 0..<2 * Self.batch { _ = try? lookUp(number..<number + 1, view) }
         }
         gate.commit()
         try data.reserveShares(ShareKeeper(charges: charges, log: log, store: store))
@@ -70,7 +73,9 @@ final class LoggedLookups: OutboxDelegate {
     /// Answers a batch in one turn, and waits for its sync. Returns the number of lookups.
     func answer(batch: Int) throws -> Int {
         let found: Int = try store.withReadView { view throws(StoreError) in
-            (0..<Self.batch).count { (try? lookUp(requests[batch * Self.batch + $0], on: UInt32($0 + 1), view)) == 1 }
+            stride(from: batch * Self.batch, to: (batch + 1) * Self.batch, by: Self.together).reduce(0) {
+                $0 + ((try? lookUp($1..<$1 + Self.together, view)) ?? 0)
+            }
         }
         guard found == Self.batch, !gate.isIdle else { throw EngineError("a lookup was not answered or not logged") }
         gate.commit()
@@ -84,32 +89,49 @@ final class LoggedLookups: OutboxDelegate {
         return found
     }
 
-    /// Returns the number of records that a prepared lookup has found.
-    private func lookUp(_ request: [UInt8], on stream: UInt32, _ view: borrowing ReadView) throws -> Int {
+    /// Decodes these requests, searches them together, and answers each. Returns how many have found one record.
+    private func lookUp(_ numbers: Range<Int>, _ view: borrowing ReadView) throws -> Int {
+        var gathered = GetBatch.Gathered()
+        for number in numbers { try gather(requests[number], on: UInt32(number % Self.batch + 1), &gathered, view) }
+        let batch = GetBatch(gathered)
+        let limits = BatchLimits(rows: 0, batchBytes: 64 << 10, frameBytes: Limits.frameBytes, tailBytes: 0)
+        let info = ReplyInfo(appliedIndex: view.state.position.index, policyIndex: view.state.policyIndex)
+        ahead.removeAll()
+        for get in batch.upcoming(batch.count) { view.add(batch.lookup(get).bound, rows: limits.rows, to: ahead) }
+        view.fetch(ahead)
+        return try (0..<batch.count).count { number in
+            guard let get = batch.takeNext(), let found = try ahead.found(number) else { return false }
+            defer { contexts.remove(get.stream) }
+            let read = GatedRead(gate: gate, outbox: outbox, stream: get.stream)
+            let rest = try read.lookUp(batch.lookup(get), found, fields: nil, limits: limits, info: info, view)
+            return rest == nil && found.count == 1
+        }
+    }
+
+    private func gather(
+        _ request: [UInt8], on stream: UInt32, _ gathered: inout GetBatch.Gathered, _ view: borrowing ReadView
+    ) throws {
         let message: Scan = try Scan(decoding: request)
-        context = message.preamble.context
+        contexts[stream] = message.preamble.context
         let (system, dataset) = (systems[Int(message.preamble.handle)], message.preamble.dataset)
         guard let plan = plans.plan(principal: system, dataset: dataset, in: view.catalogue, at: view.state.time) else {
-            return 0
+            return
         }
         let filter: String = message.selection.filter
-        var lookup: BoundLookup? = plan.lookup(for: filter)
-        if lookup == nil {
+        var bound: BoundLookup? = plan.lookup(for: filter)
+        if bound == nil {
             try view.prepare(view.search(Query(.scan, filter: filter, through: plan), through: plan), filter: filter)
-            lookup = plan.lookup(for: filter)
+            bound = plan.lookup(for: filter)
         }
-        guard let lookup, var search = try view.search(lookup, rows: .max, in: buffer) else { return 0 }
-        let (read, rows) = (GatedRead(gate: gate, outbox: outbox, stream: stream), RowBatch())
-        let limits = BatchLimits(rows: 0, batchBytes: 64 << 10, frameBytes: Limits.frameBytes, tailBytes: 0)
-        _ = try read.fill(rows, for: message, by: &search, from: .at([]), limits: limits, examinedMax: 1_024, view)
-        let found: Int = rows.count
-        let info = ReplyInfo(appliedIndex: view.state.position.index, policyIndex: view.state.policyIndex)
-        try read.send(rows, for: message, progress: .complete, next: .at([]), info: info, through: plan, view)
-        return found
+        guard let bound else { return }
+        gathered.append(
+            stream: stream, caller: Caller(system), dataset: dataset, fields: nil,
+            lookup: GetBatch.Lookup(bound, of: message, isDownload: false), .linearizable)
     }
 
     func attribution(of stream: UInt32, handle: UInt32?) -> Attribution {
-        Attribution(gateway: "gateway/so-khcn/lgsp", signed: RequestContext(), said: context)
+        let said: RequestContext = contexts[stream] ?? RequestContext()
+        return Attribution(gateway: "gateway/so-khcn/lgsp", signed: RequestContext(), said: said)
     }
 
     func heldFramesReleased() { outbox.send { _ in } }

@@ -6,7 +6,7 @@ enum RequestSteps {
             "RequestReader", "ClientConnection.accept", "ClientConnection.received", "FrameSplitter", "ServerConnectionState",
         ]),
         ("filter parsed, index chosen", ["ConditionParser", "FilterTemplate", "IndexPlanner", "PreparedLookup"]),
-        ("index entries read", ["EntryBatch", "LookupBuffer", "ReadView.search", "ReadView.merge", "ReadView.race"]),
+        ("index entries read", ["EntryBatch", "LookupsAhead", "ReadView.readEntries", "ReadView.search", "ReadView.merge", "ReadView.race"]),
         ("keys put together for the way down", ["TurnScheduler.takeUpcoming", "RecordsAhead", "Lookahead.append"]),
         ("the way down LMDB's tree, waiting for its pages", ["PageTree", "Lookahead.fetch"]),
         ("masked, and sealed with a new checksum", ["RecordView.write", "RecordView.writeMasked", "MaskedRecord"]),

@@ -35,7 +35,7 @@ import Testing
             "NIOCore", "NIOPosix", "NIOSSL", "NIOTLS", "Logging", "Swift", "Dispatch", "Glibc", "Synchronization",
         ])
         // These belong to the compiler and its standard library.
-        let ofTheToolchain: Set<Substring> = ["_nfc", "_nfd", "_unsafeBytes", "_bytes", "__always"]
+        let ofTheToolchain: Set<Substring> = ["_nfc", "_nfd", "_unsafeBytes", "_bytes", "__always", "_rawHashValue"]
         for module in modules where !module.isSwift { #expect(!module.text.contains("uses:"), "\(module.name)") }
         for file in try modules.filter(\.isSwift).flatMap({ try package.swiftFiles(below: $0.path) }) {
             for (line, imported) in file.imports { #expect(allowed.contains(imported), "\(file.path):\(line)") }

@@ -3,12 +3,11 @@ import Core
 
 /// Access plans used again while they hold. Owned by one event loop.
 package struct PlanCache {
-    private struct Key: Hashable {
-        let principal: PrincipalID
-        let dataset: DatasetID
+    private static func key(_ principal: PrincipalID, _ dataset: DatasetID) -> NumberKey {
+        NumberKey(UInt64(principal.rawValue) << 32 | UInt64(dataset.rawValue))
     }
 
-    private var plans: [Key: AccessPlan] = [:]
+    private var plans: [NumberKey: AccessPlan] = [:]
     /// The plan that was asked for last: most requests are followed by one of the same principal about the same dataset.
     private var last: AccessPlan?
     /// Plans kept; when there are more, all are dropped, which a next use makes good.
@@ -50,7 +49,7 @@ package struct PlanCache {
     /// The plan that was last compiled for the principal and the dataset. It may no longer hold.
     package mutating func keptPlan(principal: PrincipalID, dataset: DatasetID) -> AccessPlan? {
         if let last, last.principal == principal, last.dataset == dataset { return last }
-        last = plans[Key(principal: principal, dataset: dataset)]
+        last = plans[Self.key(principal, dataset)]
         return last
     }
 
@@ -60,7 +59,7 @@ package struct PlanCache {
     package mutating func plan(
         principal: PrincipalID, dataset: DatasetID, in catalogue: Catalogue, at time: LogTime, level: Level = .newest
     ) -> AccessPlan? {
-        let key = Key(principal: principal, dataset: dataset)
+        let key = Self.key(principal, dataset)
         if let plan = plans[key], plan.holds(policyIndex: catalogue.policyIndex, at: time) {
             last = plan
             return plan

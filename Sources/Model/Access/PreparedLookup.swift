@@ -64,21 +64,29 @@ package struct BoundLookup {
     /// The plan that permits it.
     package let plan: AccessPlan
     package let prepared: PreparedLookup
-    package let literals: [Value]
+    private let filter: Condition
 
-    fileprivate init(_ prepared: PreparedLookup, _ literals: [Value], _ plan: AccessPlan) {
-        (self.prepared, self.literals, self.plan) = (prepared, literals, plan)
+    fileprivate init(_ prepared: PreparedLookup, _ filter: Condition, _ plan: AccessPlan) {
+        (self.prepared, self.filter, self.plan) = (prepared, filter, plan)
+    }
+
+    /// Returns the value that a column of the index is bound to.
+    package func value(of binding: PreparedLookup.Binding) -> Value {
+        switch binding {
+        case let .literal(slot): FilterTemplate.literal(slot, in: filter)
+        case let .value(value): value
+        }
     }
 
     /// The request's query, with its whole filter.
-    package var query: Query { Query(scanning: prepared.template.filter(with: literals)) }
+    package var query: Query { Query(scanning: filter, of: prepared.template.fields) }
 }
 
 extension AccessPlan {
     /// Returns the prepared lookup that has this filter's shape; nil if there is none, or a literal is bad.
     package func lookup(for filter: String) -> BoundLookup? {
         for prepared in lookups {
-            if let literals = prepared.template.literals(in: filter) { return BoundLookup(prepared, literals, self) }
+            if let bound = prepared.template.filter(in: filter) { return BoundLookup(prepared, bound, self) }
         }
         return nil
     }
@@ -100,6 +108,6 @@ extension AccessPlan {
 extension Limits {
     /// Prepared lookups of one plan. A request is compared with each.
     static let lookupsPerPlan: Int = 8
-    /// Entries, and ranges, of a prepared lookup: it delays others no more than a connection's GETs do.
+    /// Entries, and ranges, of a prepared lookup. With more it would delay the GETs that are answered beside it.
     package static let lookupEntries: Int = 16
 }

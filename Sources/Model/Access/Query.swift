@@ -29,6 +29,7 @@ package struct Query: Sendable {
     package private(set) var action: Actions
     package let isCount: Bool
     package private(set) var filter: Condition?
+    private var filterFields: FieldMask = .none
     /// Nil unless the filter names the key.
     package private(set) var keys: KeyTerms?
     package private(set) var order: Order?
@@ -45,6 +46,7 @@ package struct Query: Sendable {
     ) throws(Failure) {
         (self.action, isCount) = (action, action == .count)
         if !filter.isEmpty { self.filter = try Self.filter(filter, plan) }
+        filterFields = self.filter?.fields ?? .none
         keys = self.filter.flatMap { KeyTerms($0) }
         if !order.isEmpty { self.order = try Self.order(order, plan) }
         guard !group.isEmpty else { return }
@@ -63,7 +65,9 @@ package struct Query: Sendable {
         self.action = .scan
     }
 
-    init(scanning filter: Condition) { (action, isCount, self.filter) = (.scan, false, filter) }
+    init(scanning filter: Condition, of fields: FieldMask) {
+        (action, isCount, self.filter, filterFields) = (.scan, false, filter, fields)
+    }
 
     init(orderedBy column: Column) {
         (action, isCount, order) = (.scan, false, Order(column: column, isDescending: false))
@@ -84,7 +88,7 @@ package struct Query: Sendable {
 
     /// Every field that it names.
     package var fields: FieldMask {
-        var fields = filter?.fields ?? .none
+        var fields = filterFields
         if let field = orderedBy ?? group { fields.insert(field) }
         return fields
     }

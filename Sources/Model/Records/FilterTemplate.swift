@@ -3,10 +3,20 @@ import Core
 /// A filter that is an AND of `column = literal`, without its literals. It reads any filter that differs in the
 /// literals alone, and needs no parser for that.
 package struct FilterTemplate {
+    /// A comparison: the bytes before its literal, and its field. An object, since a field has many references.
+    private final class Term {
+        let before: [UInt8]
+        let field: FieldDefinition
+
+        init(before: [UInt8], field: FieldDefinition) { (self.before, self.field) = (before, field) }
+    }
+
     /// The compared columns, in the order of the text.
     package let columns: [Column]
-    /// For each column, the bytes before its literal, and its field.
-    private var terms: [(before: [UInt8], field: FieldDefinition)] = []
+    /// Their fields.
+    package let fields: FieldMask
+    /// By column.
+    private var terms: [Term] = []
     /// The bytes after the last literal.
     private let tail: [UInt8]
 
@@ -21,10 +31,10 @@ package struct FilterTemplate {
         for (token, literal) in zip(tokens, tokens.dropFirst()) {
             guard case .symbol("=") = token.kind else { continue }
             guard let field = schema.field(columns[terms.count].field) else { return nil }
-            terms.append((Array(rest[..<literal.position]), field))
+            terms.append(Term(before: Array(rest[..<literal.position]), field: field))
             rest = rest[literal.end...]
         }
-        (self.columns, tail) = (columns, Array(rest))
+        (self.columns, fields, tail) = (columns, filter.fields, Array(rest))
     }
 
     private static func columns(of node: Condition.Node) -> [Column]? {
@@ -38,33 +48,42 @@ package struct FilterTemplate {
         }
     }
 
-    /// Returns a value for each column, folded where the column is. Returns nil if the text differs outside its
-    /// literals, or the parser would refuse one of them.
-    package func literals(in text: String) -> [Value]? {
+    /// Returns the filter of this text. Returns nil if the text differs outside its literals, or the parser would
+    /// refuse one of them.
+    package func filter(in text: String) -> Condition? {
         var text: String = text
         return text.withUTF8 { bytes in
             guard bytes.count <= Limits.conditionTextBytes else { return nil }
             var lexer = ConditionLexer(bytes)
-            var values: [Value] = []
-            for slot in terms.indices {
-                guard lexer.take(terms[slot].before), let token = try? lexer.next(),
-                    var value = try? token.value(for: terms[slot].field, level: .newest, literal: Condition.filterValue)
-                else { return nil }
-                if let folding = columns[slot].folding, case let .string(text) = value {
-                    value = .string(Fold.text(text, by: folding))
+            guard var root = comparison(0, from: &lexer) else { return nil }
+            if terms.count > 1 {
+                var nodes: [Condition.Node] = [root]
+                for slot in 1..<terms.count {
+                    guard let node = comparison(slot, from: &lexer) else { return nil }
+                    nodes.append(node)
                 }
-                values.append(value)
+                root = .and(nodes)
             }
-            return lexer.take(tail) && lexer.isAtEnd ? values : nil
+            return lexer.take(tail) && lexer.isAtEnd ? Condition(root) : nil
         }
     }
 
-    /// Returns the filter with these literals.
-    package func filter(with literals: [Value]) -> Condition {
-        func term(_ slot: Int) -> Condition.Node {
-            let node: Condition.Node = .compare(columns[slot].field, .equal, .literal(literals[slot]))
-            return columns[slot].folding.map { .folded(node, $0) } ?? node
+    private func comparison(_ slot: Int, from lexer: inout ConditionLexer) -> Condition.Node? {
+        let (term, column) = (terms[slot], columns[slot])
+        guard lexer.take(term.before), let token = try? lexer.next(),
+            var value = try? token.value(for: term.field, level: .newest, literal: Condition.filterValue)
+        else { return nil }
+        guard let folding = column.folding else { return .compare(column.field, .equal, .literal(value)) }
+        if case let .string(text) = value { value = .string(Fold.text(text, by: folding)) }
+        return .folded(.compare(column.field, .equal, .literal(value)), folding)
+    }
+
+    /// Returns a column's literal in a result of `filter(in:)`. It is folded where the column is.
+    package static func literal(_ slot: Int, in filter: Condition) -> Value {
+        switch filter.root {
+        case let .compare(_, _, .literal(value)), let .folded(.compare(_, _, .literal(value)), _): value
+        case let .and(nodes): literal(0, in: Condition(nodes[slot]))
+        default: unreachable("no template has made this filter")
         }
-        return Condition(columns.count == 1 ? term(0) : .and(columns.indices.map(term)))
     }
 }

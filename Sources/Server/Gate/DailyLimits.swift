@@ -55,6 +55,10 @@ final class DailyLimits {
     @exclusivity(unchecked) private var currentTurn: Turn?
     /// `ReadView.usageDigest` of the last snapshot.
     @exclusivity(unchecked) private var usage: (index: LogIndex?, digest: RecordsDigest) = (nil, RecordsDigest())
+    /// The last `Version` that a read has asked for, and how many came before it.
+    @exclusivity(unchecked) private var latest: (version: Version?, number: UInt64) = (nil, 0)
+    /// The snapshot and the `overdue` for which this turn has computed `latest`.
+    @exclusivity(unchecked) private var checked: (index: LogIndex, overdue: UInt64)?
     /// By account.
     private var known: (version: Version?, allowances: [String: Allowance]) = (nil, [:])
     private var opening: (turn: Turn?, records: [String: UInt64]) = (nil, [:])
@@ -67,9 +71,11 @@ final class DailyLimits {
         return turn
     }
 
+    private func forgetTurn() { (currentTurn, checked) = (nil, nil) }
+
     /// Ends a turn, and charges the agreements that were not charged record by record.
     func endTurn(charging uncharged: [(line: Int, account: Int)], of lines: LineBatch) {
-        currentTurn = nil
+        forgetTurn()
         guard !uncharged.isEmpty else { return }
         charges.update(on: LocalDay(at: log.now)) { day in
             for (line, account) in uncharged { day[account].charged &+= lines.charge(of: line) }
@@ -79,13 +85,18 @@ final class DailyLimits {
     /// Returns `LoggedRead.allowances`. They are computed again only for another `Version`.
     func allowances(of plan: LoggedPlan, _ view: borrowing ReadView) throws(StoreError) -> [Allowance?] {
         guard plan.personal.isLimited else { return [] }
-        let version: Version = try version(turn, view)
-        if let known = plan.allowances, known.version == version { return known.records }
+        if checked?.index != view.state.position.index || checked?.overdue != charges.overdue.load(ordering: .relaxed) {
+            let version: Version = try version(turn, view)
+            if version != latest.version { latest = (version, latest.number + 1) }
+            checked = (view.state.position.index, version.overdue)
+        }
+        if plan.allowances.version == latest.number { return plan.allowances.records }
+        guard let version = latest.version else { unreachable("a turn was checked without a version") }
         let allowances: [Allowance?] = try plan.personal.rights.map { right throws(StoreError) in
             guard let code = right.account, right.recordsADay != nil else { return nil }
             return try allowance(of: code, version, view)
         }
-        plan.allowances = (version, allowances)
+        plan.allowances = (latest.number, allowances)
         return allowances
     }
 
@@ -118,7 +129,7 @@ final class DailyLimits {
     /// Whether the largest lookup fits each of the plan's shares, and leaves more than a tenth of each limit. A dropped
     /// frame stays charged, and must not cost a consumer its last records. Call it between turns.
     func isFarFromLimits(_ plan: LoggedPlan, _ view: borrowing ReadView) -> Bool {
-        defer { currentTurn = nil }
+        defer { forgetTurn() }
         guard let allowances = try? allowances(of: plan, view) else { return false }
         return allowances.indices.allSatisfy { grant in
             guard let allowance = allowances[grant], let account = plan.accounts[grant] else { return true }

@@ -35,7 +35,9 @@ package final class DisclosureGate: @unchecked Sendable {
 
     let batch: DisclosureBatch
     /// An empty buffer that one scan's batch passes on to the next, so that it need not grow again.
-    var spareRows: ByteWriter = ByteWriter()
+    @exclusivity(unchecked) var spareRows: ByteWriter = ByteWriter()
+    /// The batch of the lookup that is being answered.
+    @exclusivity(unchecked) var lookupRows: RowBatch = RowBatch()
     let log: DisclosureLog
     private let execute: Executor
     private let backlogBytesMax: Int

@@ -5,7 +5,7 @@ import Disclosures
 /// One event loop's `LoggedPlan`s and their heads. It drops none during a turn, since records share a line by its head.
 struct HeadCache {
     /// Each value retains its plan, so no other plan can get the same address.
-    private var plans: [ObjectIdentifier: LoggedPlan] = [:]
+    private var plans: [NumberKey: LoggedPlan] = [:]
     /// The plans that have exceeded `Limits.headsPerPlan` in this turn.
     private var crowded: [LoggedPlan] = []
     /// An estimate of the bytes that were added since the cache was empty.
@@ -16,9 +16,10 @@ struct HeadCache {
 
     /// Returns what is kept for a plan.
     mutating func plan(_ plan: AccessPlan, personal: PersonalData, charges: DailyCharges) -> LoggedPlan {
-        if let known = plans[ObjectIdentifier(plan)] { return known }
+        let key = NumberKey(UInt(bitPattern: ObjectIdentifier(plan)))
+        if let known = plans[key] { return known }
         let logged: LoggedPlan = LoggedPlan(plan, personal: personal, charges: charges)
-        plans[ObjectIdentifier(plan)] = logged
+        plans[key] = logged
         bytes += Self.overheadBytes.plan + Self.overheadBytes.field * plan.schema.fields.count
         return logged
     }

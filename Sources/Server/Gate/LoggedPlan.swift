@@ -46,8 +46,8 @@ final class LoggedPlan {
     /// By grant, the account of its agreement in `DailyCharges`.
     let accounts: [Int?]
     @exclusivity(unchecked) var heads: [Head] = []
-    /// The last result of `DailyLimits.allowances`.
-    @exclusivity(unchecked) var allowances: (version: DailyLimits.Version, records: [DailyLimits.Allowance?])?
+    /// The last result of `DailyLimits.allowances`, and the number of its version, from 1 on.
+    @exclusivity(unchecked) var allowances: (version: UInt64, records: [DailyLimits.Allowance?]) = (0, [])
     private let rights: (get: [Int], scan: [Int], count: [Int])
 
     init(_ plan: AccessPlan, personal: PersonalData, charges: DailyCharges) {

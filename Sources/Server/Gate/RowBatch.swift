@@ -41,17 +41,17 @@ package final class RowBatch {
     /// The rows with a record, and those with a key alone.
     @exclusivity(unchecked) package private(set) var counts: ReadCounts = ReadCounts()
     /// Why the last step left out the last row that it found; nil if it did not.
-    package internal(set) var omission: Omission?
+    @exclusivity(unchecked) package internal(set) var omission: Omission?
     /// Whether that row only needs a larger share of its limit, so that a later step can add it.
-    package internal(set) var awaitsShare: Bool = false
+    @exclusivity(unchecked) package internal(set) var awaitsShare: Bool = false
     /// `LoggedRead.pauseAtLimit` of the last step.
-    var pauseAtLimit: LogTime?
-    var receipt: Receipt = Receipt()
+    @exclusivity(unchecked) var pauseAtLimit: LogTime?
+    @exclusivity(unchecked) var receipt: Receipt = Receipt()
     /// Whether the request has its `asked` line.
-    var isQueryLogged: Bool = false
+    @exclusivity(unchecked) var isQueryLogged: Bool = false
     /// The request that the rows were read for, and what was personal then.
-    private var request: GatedRead.RequestID?
-    private var personal: (fields: FieldMask, hasKeys: Bool) = (.none, false)
+    @exclusivity(unchecked) private var request: GatedRead.RequestID?
+    @exclusivity(unchecked) private var personal: (fields: FieldMask, hasKeys: Bool) = (.none, false)
 
     /// Creates the empty batch of a new request.
     package init() {}
@@ -69,18 +69,14 @@ package final class RowBatch {
     /// Whether other data is personal by this plan than when the rows were logged. They must be read again then.
     package func lacksLines(under plan: AccessPlan) -> Bool { count > 0 && personal != Self.personal(in: plan) }
 
-    /// Returns the number and the bytes of all rows that a scan would find. It logs, charges and keeps none of them.
-    package static func measure(
-        _ scan: Scan, by search: consuming QueryPlan, from start: ReadView.Start, _ view: borrowing ReadView
-    ) throws(StoreError) -> (rows: Int, bytes: Int) {
-        let keys = (scan.selection.from, scan.selection.to, scan.selection.prefix)
-        let trial = RowBatch()
-        _ = try view.find(&search, from: start, keys: keys, examinedMax: .max) { key, record in
-            _ = trial.appendScanRow(key, record, fields: scan.preamble.fields)
-            trial.counts.records += 1
-            return true
-        }
-        return (trial.count, trial.bytes)
+    /// Returns where a scan continues whose last step has ended at this key.
+    package func position(at key: [UInt8]) -> ReadView.Start { omission == nil ? .after(key) : .at(key) }
+
+    /// Makes it the empty batch of a new request.
+    func reset() {
+        if bytes > 0 { removeAll() }
+        (omission, awaitsShare, pauseAtLimit) = (nil, false, nil)
+        (receipt, isQueryLogged, request) = (Receipt(), false, nil)
     }
 
     /// Begins a step. Throws if the lines of the rows so far do not cover this request and plan.

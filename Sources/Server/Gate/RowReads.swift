@@ -5,11 +5,6 @@ import Records
 import Store
 import Wire
 
-extension Level {
-    /// Whether every member can search and count the line of a lookup, which has both its filter and its records.
-    fileprivate var logsLookupsInOneLine: Bool { self >= .eight }
-}
-
 /// SCAN and WATCH, which fill a `RowBatch` in one or more steps and then send it.
 extension GatedRead {
     /// Throws if the batch is empty because its first row was left out.
@@ -32,38 +27,14 @@ extension GatedRead {
         limits: BatchLimits, examinedMax: @autoclosure () -> Int, at moment: ExportMoment? = nil,
         _ view: borrowing ReadView
     ) throws(ReadRefusal) -> ReadView.ScanEnd {
-        try batch.beginStep(of: request, under: search.plan)
-        guard !exchange(&batch.awaitsShare, with: false) else { throw gate.noShare }
         let (query, selection, fields) = (search.query, message.selection, message.preamble.fields)
         let exceptions = search.plan.isOwner && moment == nil ? message.exceptions : nil
-        let read: LoggedRead? = try admit(
-            .scan, search.plan, asked: fields?.union(query.fields), id: batch.receipt.id, view)
-        // Also after an error, so that no row is ever in a batch without its ticket.
-        defer {
-            batch.receipt = gate.receipt(of: read, after: batch.receipt)
-            holdErrors(for: batch.receipt)
-            if batch.omission == .limitReached { batch.awaitsShare = gate.batch.limits.lacksShare }
-        }
-        if let read, !batch.isQueryLogged, case let isAsked = read.personal.isAsked(by: selection, query),
-            isAsked || exceptions != nil
-        {
-            if !isAsked, let receipt = try logMirror(in: read, through: search.plan, view) {
-                batch.receipt = receipt
-            } else {
-                read.isLookup = search.isLookup && view.level.logsLookupsInOneLine
-                try logQuery(message.paging, query, in: read, view)
-            }
-            batch.isQueryLogged = true
-        }
-        if batch.rows.bytes.capacity == 0 { swap(&batch.rows, &gate.spareRows) }
+        let read: LoggedRead? = try beginStep(of: batch, query, fields: fields, through: search.plan, view)
+        defer { endStep(of: batch, read) }
+        if let read { try logQuestion(message.paging, query, of: batch, isMirror: exceptions != nil, in: read, view) }
         (batch.omission, batch.pauseAtLimit) = (nil, read?.pauseAtLimit)
         func take(_ key: RawSpan, _ record: borrowing MaskedRecord) -> Bool {
-            let offset: Int = batch.appendScanRow(key, record, fields: fields)
-            let intake: RowIntake = batch.endRow(at: offset, isFound: true, limits) {
-                guard let read else { return true }
-                return gate.batch.logRead(record, key: key, in: read)
-            }
-            return intake == .more
+            addRow(key, record, fields: fields, to: batch, limits, read)
         }
         let keys = (selection.from, selection.to, selection.prefix)
         do throws(StoreError) {
@@ -79,15 +50,67 @@ extension GatedRead {
         } catch { throw .store(error) }
     }
 
+    /// Begins a step of a scan or a lookup. `endStep` must follow, also after an error, so that no row is ever in a
+    /// batch without its ticket.
+    @inline(__always)
+    func beginStep(
+        of batch: RowBatch, _ query: borrowing Query, fields: FieldMask?, through plan: AccessPlan,
+        _ view: borrowing ReadView
+    ) throws(ReadRefusal) -> LoggedRead? {
+        try batch.beginStep(of: request, under: plan)
+        guard !exchange(&batch.awaitsShare, with: false) else { throw gate.noShare }
+        let named: FieldMask = query.fields
+        let read: LoggedRead? = try admit(.scan, plan, asked: fields?.union(named), id: batch.receipt.id, view)
+        if batch.rows.bytes.capacity == 0 { swap(&batch.rows, &gate.spareRows) }
+        return read
+    }
+
+    @inline(__always)
+    func endStep(of batch: RowBatch, _ read: LoggedRead?) {
+        batch.receipt = gate.receipt(of: read, after: batch.receipt)
+        holdErrors(for: batch.receipt)
+        if batch.omission == .limitReached { batch.awaitsShare = gate.batch.limits.lacksShare }
+    }
+
+    /// Adds the request's `asked` line, if it needs one and has none yet.
+    func logQuestion(
+        _ paging: Paging, _ query: Query, of batch: RowBatch, isMirror: Bool = false, in read: LoggedRead,
+        _ view: borrowing ReadView
+    ) throws(ReadRefusal) {
+        guard !batch.isQueryLogged else { return }
+        let isAsked: Bool = read.personal.isAsked(by: paging.selection, query)
+        guard isAsked || isMirror else { return }
+        if !isAsked, let receipt = try logMirror(in: read, through: read.plan, view) {
+            batch.receipt = receipt
+        } else {
+            try logQuery(paging, query, in: read, view)
+        }
+        batch.isQueryLogged = true
+    }
+
+    /// Adds and logs a row of a scan or a lookup. Returns whether the batch takes another.
+    @inline(__always)
+    func addRow(
+        _ key: RawSpan, _ record: borrowing MaskedRecord, fields: FieldMask?, to batch: RowBatch, _ limits: BatchLimits,
+        _ read: LoggedRead?
+    ) -> Bool {
+        let offset: Int = batch.appendScanRow(key, record, fields: fields)
+        let intake: RowIntake = batch.endRow(at: offset, isFound: true, limits) {
+            guard let read else { return true }
+            return gate.batch.logRead(record, key: key, in: read)
+        }
+        return intake == .more
+    }
+
     /// Sends the rows as a SCAN_BATCH, and empties the batch. Unless the scan is complete, `next` is sealed as its
     /// token, which is returned.
     @discardableResult
     package func send(
-        _ batch: RowBatch, for message: Scan, progress: ScanProgress, next: ReadView.Start, info: ReplyInfo,
+        _ batch: RowBatch, by paging: Paging, progress: ScanProgress, next: ReadView.Start, info: ReplyInfo,
         through plan: AccessPlan, _ view: borrowing ReadView
     ) throws(ReadRefusal) -> [UInt8] {
         try batch.check(belongsTo: request)
-        let token: [UInt8] = progress == .complete ? [] : message.paging.token(for: next, plan, view)
+        let token: [UInt8] = progress == .complete ? [] : paging.token(for: next, plan, view)
         let start: Int = outbox.frames.beginFrame(.scanBatch, stream: stream)
         var writer = ScanBatchWriter(info: info, into: &outbox.frames)
         writer.append(rows: batch.count, bytes: batch.rows.bytes, into: &outbox.frames)

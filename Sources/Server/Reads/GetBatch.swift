@@ -1,16 +1,20 @@
+import Access
 import Core
 import Records
 import Wire
 
-/// GETs of one connection that came with one read of its socket and allow the same age: they wait together, for the same barrier. One object for all of
+/// GETs and prepared lookups of one connection that came with one read of its socket and allow the same age: they wait together, for the same barrier. One object for all of
 /// them, so that a GET costs no allocation of its own.
 @usableFromInline package final class GetBatch {
+    /// A GET, or what a lookup has in common with one.
     @usableFromInline package struct Get {
         @usableFromInline package let stream: UInt32
         @usableFromInline package let caller: Caller
         @usableFromInline package let dataset: DatasetID
         /// Where its key lies in `keys`.
         @usableFromInline let from: Int32, to: Int32
+        /// Its offset in `lookups`; -1 for a GET.
+        @usableFromInline var lookup: Int32 = -1
         /// The fields that are asked for; nil for all.
         @usableFromInline package let fields: FieldMask?
 
@@ -20,6 +24,21 @@ import Wire
         }
 
         @inlinable package var key: Range<Int> { Int(from)..<Int(to) }
+        @inlinable package var isLookup: Bool { lookup >= 0 }
+    }
+
+    /// The rest of a SCAN whose filter has the shape of a prepared lookup.
+    @usableFromInline package struct Lookup {
+        /// By the caller's plan when the request came.
+        package let bound: BoundLookup
+        package let filter: String
+        package let limit: UInt32, batchRecords: UInt16, credit: UInt16
+        package let isDownload: Bool
+
+        package init(_ bound: BoundLookup, of message: borrowing Scan, isDownload: Bool) {
+            (self.bound, filter, self.isDownload) = (bound, message.selection.filter, isDownload)
+            (limit, batchRecords, credit) = (message.limit, message.batchRecords, message.credit)
+        }
     }
 
     /// Those that come together, as long as more may come: a value in place, since an object would be counted for each of them.
@@ -28,6 +47,7 @@ import Wire
         @usableFromInline var gets: [Get] = []
         /// The keys, one behind the other.
         @usableFromInline var keys: [UInt8] = []
+        @usableFromInline var lookups: [Lookup] = []
         /// Room that is made when the first comes, and not in steps: what the ones before took.
         @usableFromInline var getsExpected = 0, keyBytesExpected = 0
 
@@ -59,9 +79,24 @@ import Wire
             gets.append(Get(stream: stream, caller: caller, dataset: dataset, from: Int32(from), to: Int32(keys.count), fields: fields))
         }
 
-        /// One of a batch.
-        package mutating func append(_ get: Get, _ key: RawSpan, _ consistency: Consistency) {
-            append(stream: get.stream, caller: get.caller, dataset: get.dataset, fields: get.fields, key: key, consistency)
+        /// Appends a lookup.
+        package mutating func append(
+            stream: UInt32, caller: Caller, dataset: DatasetID, fields: FieldMask?, lookup: consuming Lookup, _ consistency: Consistency
+        ) {
+            append(stream: stream, caller: caller, dataset: dataset, fields: fields, key: RawSpan(), consistency)
+            gets[gets.count - 1].lookup = Int32(lookups.count)
+            if lookups.isEmpty { lookups.reserveCapacity(getsExpected) }
+            lookups.append(lookup)
+        }
+
+        /// Appends a request of a batch.
+        package mutating func append(_ get: Get, of batch: GetBatch) {
+            let (stream, caller, keys) = (get.stream, get.caller, batch.keys)
+            if get.isLookup {
+                append(stream: stream, caller: caller, dataset: get.dataset, fields: get.fields, lookup: batch.lookup(get), batch.consistency)
+            } else {
+                append(stream: stream, caller: caller, dataset: get.dataset, fields: get.fields, key: keys.span.bytes.extracting(get.key), batch.consistency)
+            }
         }
     }
 
@@ -69,6 +104,7 @@ import Wire
     @usableFromInline let gets: [Get]
     /// The keys, one behind the other.
     package let keys: [UInt8]
+    @usableFromInline let lookups: [Lookup]
     // No method calls anything that could come back here while it reads or writes it, so that is not checked for each GET.
     @exclusivity(unchecked) @usableFromInline var next = 0
 
@@ -76,7 +112,14 @@ import Wire
         consistency = gathered.consistency
         gets = gathered.gets
         keys = gathered.keys
+        lookups = gathered.lookups
     }
+
+    /// The rest of a request that `isLookup`.
+    @inlinable package func lookup(_ get: Get) -> Lookup { lookups[Int(get.lookup)] }
+
+    /// The lookups that are not taken yet.
+    package var lookupCount: Int { gets[next...].count(where: \.isLookup) }
 
     /// Those that are not taken yet.
     @inlinable package var count: Int { gets.count - next }
@@ -98,8 +141,7 @@ import Wire
     package func last() -> GetBatch {
         var one = Gathered()
         guard let get = lastTaken else { return GetBatch(one) }
-        let keys = keys
-        one.append(get, keys.span.bytes.extracting(get.key), consistency)
+        one.append(get, of: self)
         return GetBatch(one)
     }
 }

@@ -100,9 +100,9 @@ private func checkTemplate(_ bytes: [UInt8]) throws {
         let template = FilterTemplate(first, parsed: filter, schema: Schema(version: 1, fields: fields))
     else { return }
     for text in [first, second] {
-        guard let literals = template.literals(in: text) else { continue }
+        guard let bound = template.filter(in: text) else { continue }
         let parsed: Condition = try Condition.parse(filter: text, resolve: column)
-        guard terms(template.filter(with: literals).root) == terms(parsed.root) else {
+        guard terms(bound.root) == terms(parsed.root) else {
             throw FuzzFinding(what: "a template reads another filter than the parser")
         }
     }

@@ -32,7 +32,7 @@ import Testing
             let texts: [String] = literals.map { head + $0 + tail }
             let first: String = try #require(texts.first { parsed($0) != nil })
             let template: FilterTemplate = try #require(try template(first))
-            for text in texts { #expect(template.literals(in: text).map(template.filter) == parsed(text), "\(text)") }
+            for text in texts { #expect(template.filter(in: text) == parsed(text), "\(text)") }
         }
     }
 
@@ -40,7 +40,7 @@ import Testing
         "f0 = 'a' OR f1 = 1", "f0 = 'a' AND f1 = 1 OR f1 = 2", "f8 = 'a' AND f1 = 1", "f0 = 'a'", "f0", "",
     ])
     func anotherShapeDoesNotMatch(_ text: String) throws {
-        #expect(try #require(try template("f0 = 'a' AND f1 = 1")).literals(in: text) == nil)
+        #expect(try #require(try template("f0 = 'a' AND f1 = 1")).filter(in: text) == nil)
     }
 
     @Test(arguments: [

@@ -8,7 +8,7 @@ import Testing
         let result = try typeCheck([
             "try read.get(key, at: .unknown, fields: nil, hasContext: false, info: info, through: plan, view)",
             "_ = try read.fill(batch, for: scan, by: &search, from: .at([]), limits: limits, examinedMax: 1, view)",
-            "try read.send(batch, for: scan, progress: .more, next: .at([]), info: info, through: plan, view)",
+            "try read.send(batch, by: scan.paging, progress: .more, next: .at([]), info: info, through: plan, view)",
             "let permit = try read.admit(count, query, after: nil, through: plan, view)",
             "try read.send(tally, permit: permit, next: nil, info: info, through: plan, view)",
             "try outbox.append(.pong(Pong(number: 1)), on: 0)",

@@ -51,6 +51,27 @@ import Wire
         await world.stop()
     }
 
+    @Test func aLookupThatAllowsAnOlderStateOfClosedDataWaitsWithoutFurtherTurns() async throws {
+        let world = try await leasedWorld()
+        defer { world.partners.hold(false) }
+        let owner = try await Asker(world, as: "own")
+        func turns() async -> Int { await world.server.turns().reduce(0) { $0 + $1.turns } }
+        _ = try await owner.page("capital = 1001")
+        try await until("the node holds a lease") { world.replica.beginLeaseRead() != nil }
+        world.partners.hold(true)
+        try await setCapitalOfHouse0(5_000, world)
+        owner.preamble.consistency = .stale(maxAgeMilliseconds: 60_000)
+        let before = await turns()
+        let stream = try owner.send(Scan(preamble: owner.preamble, selection: Selection(filter: "capital = 5000")))
+        // It needs three: in the older state, under the lease, and for the confirmed index.
+        for _ in 0..<100 where await turns() - before <= 6 { try await Task.sleep(for: .milliseconds(1)) }
+        #expect(await turns() - before <= 6)
+        world.partners.hold(false)
+        let page: ScanBatch = try await owner.answer(to: stream)
+        #expect(page.numbers == [0])
+        await world.stop()
+    }
+
     @Test func underALeaseAnIndexWaitsForWritesToItsDatasetThatAreNotAppliedYet() async throws {
         let world = try await leasedWorld()
         defer { world.partners.hold(false) }

@@ -2,6 +2,8 @@ import Core
 import Disclosures
 import KhoClient
 import Records
+import Synchronization
+import TestTLS
 import Testing
 import Wire
 
@@ -101,6 +103,69 @@ import Wire
         #expect(own.flatMap(\.parts).map(\.event) == [.asked, .read])
         #expect(own.reduce(0) { $0 + $1.charge } == 2)
         #expect(lines.filter { $0.id == absent.info.disclosure }.map(\.event) == [.asked])
+        await world.stop()
+    }
+
+    private func frame(_ filter: String, of asker: Asker, batch: UInt16 = 0, on stream: UInt32) throws -> [UInt8] {
+        let scan = Scan(preamble: asker.preamble, selection: Selection(filter: filter), batchRecords: batch, credit: 1)
+        return try RawClient.frame(scan, stream)
+    }
+
+    @Test func lookupsAndGetsOfOneWriteAreAnsweredAndCountedEachAsItself() async throws {
+        let world = try await World.indexed([["owner", "district"]], houses: 60) { $0.stepMilliseconds = .infinity }
+        let near = try await Asker(world, as: "near")
+        _ = try await near.page(owner(0))
+        var (records, bytes): ([[UInt8]?], [UInt8]) = ([], [])
+        for number in 0..<60 { records.append(try await near.get(World.key(number)).record) }
+        for number in 0..<60 {
+            let stream = UInt32(100 + number)
+            let get = Get(preamble: near.preamble, key: World.key(number))
+            bytes += try number % 4 == 0 ? RawClient.frame(get, stream) : frame(owner(number), of: near, on: stream)
+        }
+        near.client.send(bytes)
+        for number in 0..<60 {
+            let stream = UInt32(100 + number)
+            if number % 4 == 0 {
+                let reply: RecordReply = try await near.answer(to: stream)
+                #expect(reply.record == records[number])
+            } else {
+                let reply: ScanBatch = try await near.answer(to: stream)
+                #expect(reply.numbers == (number % 3 == 0 ? [number] : []))
+            }
+        }
+        let requests = await world.server.requests()
+        #expect(requests.successes(.get) == 60 + 15)
+        #expect(requests.successes(.scan) == 1 + 45)
+        #expect(await prepared(in: world) == 45)
+        await world.stop()
+    }
+
+    @Test func creditAndCancelReachALookupThatWaits() async throws {
+        let world = try await World.indexed([["district"]]) { $0.stepMilliseconds = .infinity }
+        let (own, filter) = (try await Asker(world, as: "own"), "district = '219'")
+        let expected: [Int] = try await own.page(filter).numbers
+        own.client.send(try frame(filter, of: own, batch: 1, on: 100) + RawClient.frame(ScanCredit(batches: 9), 100))
+        #expect(try await own.batches(of: 100).batches.flatMap(\.numbers) == expected)
+        own.client.send(try frame(filter, of: own, on: 101) + RawClient.frame(Cancel(), 101))
+        #expect(try await own.batches(of: 101).error?.code == .cancelled)
+        await world.stop()
+    }
+
+    @Test func aSlowOrRefusedLookupIsReportedAsAScan() async throws {
+        let noted = Mutex<[NotableRequest]>([])
+        let world = try await World.indexed([["owner", "district"]]) {
+            ($0.stepMilliseconds, $0.slowMilliseconds) = (.infinity, 0)
+            $0.noteRequest = { request in noted.withLock { $0.append(request) } }
+        }
+        let near = try await Asker(world, as: "near")
+        for number in [0, 3] { _ = try await near.page(owner(number)) }
+        try await world.change(.agreement, ["code": "near-own", "actions": ["count"]])
+        let error: UInt16? = try await refusal { try await near.page(owner(3)) }
+        let scans: [NotableRequest] = noted.withLock { $0.filter { $0.trace.operation == .scan } }
+        try #require(scans.count == 3)
+        #expect(scans[0].trace.index != nil && scans[1].trace.index == scans[0].trace.index)
+        #expect(scans.map(\.trace.examined) == [1, 1, 0])
+        #expect(error != nil && scans[2].error == error)
         await world.stop()
     }
 

@@ -66,6 +66,20 @@ import Wire
         await world.stop()
     }
 
+    @Test func aMalformedCreditForARequestThatWaitsEndsOnlyItsConnection() async throws {
+        let world = try await World()
+        try await world.fill(1)
+        let asker = try await Asker(world, as: "stat")
+        var credit = ByteWriter()
+        let start = credit.beginFrame(.scanCredit, stream: 5)
+        try credit.endFrame(at: start)
+        asker.client.send(try RawClient.frame(Get(preamble: asker.preamble, key: World.key(0)), 5) + credit.bytes)
+        try await asker.client.waitUntilClosed()
+        #expect(asker.client.frames.last?.error?.code == .badBody)
+        #expect(try await Asker(world, as: "stat").get(World.key(0)).record != nil)
+        await world.stop()
+    }
+
     @Test func aCertificateWithoutAPrincipalIsRefused() async throws {
         let world = try await World()
         let stranger = try await RawClient(world, as: "stranger")

@@ -83,6 +83,20 @@ import Wire
         await world.stop()
     }
 
+    @Test func aLookupWaitsForItsDataset() async throws {
+        let world = try await world()
+        try await world.index([["name"]])
+        let stat = try await Asker(world, as: "stat")
+        let lookup = Scan(preamble: stat.preamble, selection: Selection(filter: "name = 'new'"))
+        #expect(try await stat.page("name = 'new'").numbers == [])
+        #expect(try await skips(stat, lookup, put(0, into: "units", world), world))
+        let stream = try await ask(stat, lookup, after: put(7, into: "houses", world), world).stream
+        let batch: ScanBatch = try await stat.answer(to: stream)
+        #expect(batch.numbers == [7])
+        #expect(await world.server.queries().reduce(0) { $0 + $1.preparedLookups } == 2)
+        await world.stop()
+    }
+
     @Test func aWaitDoesNotTellWhichHiddenKeyIsWritten() async throws {
         let world = try await world()
         let near = try await Asker(world, as: "near")

@@ -11,13 +11,20 @@ import Testing
     private struct Outcome: Equatable {
         var rows: [[UInt8]] = []
         var effort = QueryPlan.Effort()
+
+        mutating func add(_ key: RawSpan, _ record: borrowing MaskedRecord) -> Bool {
+            var row: [UInt8] = key.withUnsafeBytes { Array($0) }
+            record.write(into: &row, requested: nil)
+            rows.append(row)
+            return true
+        }
     }
 
     /// One principal's plan in a world.
     private struct Caller {
         let world: QuestionWorld
         let plan: AccessPlan
-        private let buffer = LookupBuffer()
+        private let ahead = LookupsAhead()
 
         init(_ world: QuestionWorld) throws { (self.world, plan) = (world, try world.plan()) }
 
@@ -40,23 +47,27 @@ import Testing
         }
 
         /// Returns nil if no prepared lookup answers.
-        func prepared(_ filter: String, rows: Int = .max) throws -> Outcome? {
+        ///
+        /// - Parameter others: the filters that are searched together with it. Two make it read the pages itself.
+        func prepared(_ filter: String, rows: Int = .max, after others: [String] = []) throws -> Outcome? {
             guard let lookup = plan.lookup(for: filter) else { return nil }
             return try world.fixture.store.withReadView { view throws(StoreError) in
-                guard let search = try view.search(lookup, rows: rows, in: buffer) else { return nil }
-                return try run(search, view)
+                ahead.removeAll()
+                for other in others.compactMap(plan.lookup) + [lookup] { view.add(other, rows: rows, to: ahead) }
+                view.fetch(ahead)
+                guard let found = try ahead.found(ahead.count - 1) else { return nil }
+                var outcome = Outcome()
+                outcome.effort = .init(index: lookup.prepared.index.id, entries: found.count, records: found.count)
+                _ = try view.read(found, lookup.query, through: plan) { outcome.add($0, $1) }
+                return outcome
             }
         }
 
         private func run(_ search: QueryPlan, _ view: borrowing ReadView) throws(StoreError) -> Outcome {
-            var (search, rows) = (search, [[UInt8]]())
-            _ = try view.find(&search, from: .at([]), keys: ([], nil, []), examinedMax: 100_000) { key, record in
-                var row: [UInt8] = key.withUnsafeBytes { Array($0) }
-                record.write(into: &row, requested: nil)
-                rows.append(row)
-                return true
-            }
-            return Outcome(rows: rows, effort: search.effort)
+            var (search, outcome) = (search, Outcome())
+            _ = try view.find(&search, from: .at([]), keys: ([], nil, []), examinedMax: 100_000) { outcome.add($0, $1) }
+            outcome.effort = search.effort
+            return outcome
         }
     }
 
@@ -86,6 +97,8 @@ import Testing
         for (slot, filter) in filters.enumerated() {
             if found[slot] != nil { try #require(found[slot] == expected[slot], "\(label): \(filter)") }
             try #require(try caller.prepared(filter) == found[slot], "the twin of \(label): \(filter)")
+            try #require(
+                try caller.prepared(filter, after: filters) == found[slot], "among others, \(label): \(filter)")
         }
         return found.count { $0?.rows.isEmpty == false }
     }
@@ -132,17 +145,31 @@ import Testing
         #expect(try caller.prepared("day = 0") == nil)
         #expect(try caller.prepared("day = 1")?.rows.count == 16)
         #expect(try caller.prepared("day = 1", rows: 15) == nil)
+        #expect(try caller.prepared("day = 1", after: ["day = 0", "day = 0"]) == caller.ordinary("day = 1"))
     }
 
     /// A damaged key could lead a search past the entries that it looks for.
-    @Test(arguments: [1, 3]) func aDamagedNeighbourFailsALookup(_ neighbour: Int) throws {
+    @Test(arguments: [1, 3], [[], ["day = 4", "day = 4"]])
+    func aDamagedNeighbourFailsALookup(_ neighbour: Int, others: [String]) throws {
         let world = try world()
         try world.index([["day"]])
         try world.set((0..<5).map { ("k\($0)", row(day: $0)) })
         let caller = try Caller(world)
         #expect(try caller.ordinary("day = 2")?.rows.count == 1)
         try world.fixture.tamper(world.fixture.entryKeys[neighbour], [0, 0, 0, 0])
-        #expect(throws: IndexKey.damage) { try caller.prepared("day = 2") }
+        #expect(throws: IndexKey.damage) { try caller.prepared("day = 2", after: others) }
+    }
+
+    @Test func lookupsTogetherFindTheEntriesAtTheEndsOfLeaves() throws {
+        let world = try world()
+        try world.index([["day"]])
+        try world.set((0..<900).map { ("k\($0)", row(day: $0 / 3)) })
+        let caller = try Caller(world)
+        for day in -1...300 {
+            let expected = try caller.ordinary("day = \(day)")
+            try #require(expected?.rows.count == ((0..<300).contains(day) ? 3 : 0))
+            try #require(try caller.prepared("day = \(day)", after: ["day = 7", "day = 299"]) == expected, "\(day)")
+        }
     }
 
     @Test func aWrongEntryShowsNoRecord() throws {

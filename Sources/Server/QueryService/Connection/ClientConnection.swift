@@ -1,4 +1,3 @@
-import Access
 import Core
 import Gate
 import NIOCore
@@ -23,8 +22,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     @exclusivity(unchecked) private var memory: MemoryAccount
     /// Streams whose answers are no longer wanted.
     @exclusivity(unchecked) private var cancelled: Set<UInt32> = []
-    /// The scans in flight, by stream.
-    @exclusivity(unchecked) private(set) var scans: StreamTable<ScanState> = StreamTable()
+    @exclusivity(unchecked) var scans: OpenScans = OpenScans()
     @exclusivity(unchecked) private(set) var isOpen: Bool = true
     @exclusivity(unchecked) var lanes: TurnScheduler.Lanes = TurnScheduler.Lanes()
     @exclusivity(unchecked) var tracer: RequestTracer
@@ -56,7 +54,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
 
     func closed() {
         guard isOpen else { return }
-        (isOpen, scans) = (false, StreamTable())
+        (isOpen, scans) = (false, OpenScans())
         while let request = queue.next() { WorkItem(connection: self, request: request).abandon() }
         queue.removeAll()
         reader.close()
@@ -121,7 +119,8 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
         case let .fatal(error): misbehaved(error)
         case let .accept(opcode):
             let isAdmitted = memory.admit(header, opcode)
-            if opcode != .get || !isAdmitted { tracer.begin(opcode, on: header.stream, body: body) }
+            // A SCAN may be a lookup, which like a GET has no trace of its own.
+            if opcode != .get && opcode != .scan || !isAdmitted { tracer.begin(opcode, on: header.stream, body: body) }
             if isAdmitted { return opcode }
             fail(header.stream, WireError(.throttled, retryAfterMilliseconds: 50))
         }
@@ -189,18 +188,17 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     func beginScan(_ message: Scan, on stream: UInt32, isDownload: Bool) {
         guard let caller = caller(message.preamble.handle, on: stream) else { return }
         let scan = ScanState(message: message, caller: caller, isDownload: isDownload)
-        scans[stream] = scan
-        if message.mayBePrepared, let principal = identity.boundPrincipal(of: caller) {
-            let plan: AccessPlan? = loop.plans.keptPlan(principal: principal, dataset: message.preamble.dataset)
-            scan.lookup = plan?.lookup(for: message.selection.filter)
-        }
-        let isShort: Bool = scan.lookup != nil || expectsLookups && message.mayBeLookup
-        submit(Request(stream: stream, caller: caller, body: isShort ? .lookup(scan) : .scan(scan)))
+        scans.add(scan, on: stream)
+        let isShort: Bool = expectsLookups && message.mayBeLookup
+        submit(Request(stream: stream, caller: caller, body: isShort ? .briefScan(scan) : .scan(scan)))
     }
 
     /// Asks for the scan's next batch if there is credit.
-    func continueScan(_ stream: UInt32, granting batches: UInt16 = 0) {
-        guard let scan = scans[stream] else { return }
+    func continueScan(_ stream: UInt32, granting batches: Int = 0) {
+        guard let scan = scans[stream] else {
+            if isInFlight(stream) { scans.keepCredit(batches, on: stream) }
+            return
+        }
         if !scan.isStepping { tracer.awaitCredit(stream, heldUntil: exchange(&outbox.newTicket, with: 0)) }
         if let step = scan.nextStep(granting: batches, on: stream) {
             tracer.enter(.queue, on: stream)
@@ -223,7 +221,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
 
     /// Ends a request whose last frame is in the outbox.
     func answered(_ stream: UInt32) {
-        if !scans.isEmpty { scans[stream] = nil }
+        if !scans.isEmpty { scans.remove(stream) }
         if !cancelled.isEmpty { cancelled.remove(stream) }
         let request: RequestBytes.Charge = memory.remove(stream)
         if !request.isGet || tracer.notesGet || outbox.newTicket != 0 {
@@ -384,7 +382,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
         guard state.requestsInFlight == 0 else { return }
         memory.shrink()
         tracer.shrink()
-        (scans, cancelled) = (StreamTable(), [])
+        (scans, cancelled) = (OpenScans(), [])
     }
 
     /// Bytes of answers that wait, here and in the channel.

@@ -59,9 +59,10 @@ final class PresentedHandles {
         let endsAt: Int64
     }
 
-    private var handles: [UInt32: Handle] = [:]
+    // Nothing calls back while these two change, so exclusivity is not checked for each request.
+    @exclusivity(unchecked) private var handles: [NumberKey: Handle] = [:]
     /// The contexts of the tokens that have one, by handle.
-    private var contexts: [UInt32: RequestContext] = [:]
+    @exclusivity(unchecked) private var contexts: [NumberKey: RequestContext] = [:]
     private var tokens: [TokenKey: UInt32] = [:]
     private var parties: [PartyKey: Party] = [:]
     /// The next handle, after those of certificates. No number is given twice.
@@ -75,7 +76,7 @@ final class PresentedHandles {
 
     /// The handle that the same token has had before. It may have ended.
     func handle(of token: TokenKey) -> (number: UInt32, endsAt: Int64)? {
-        guard let number = tokens[token], let handle = handles[number] else { return nil }
+        guard let number = tokens[token], let handle = handles[NumberKey(number)] else { return nil }
         return (number, handle.endsAt)
     }
 
@@ -97,8 +98,8 @@ final class PresentedHandles {
         parties[key] = party
         party.handles += 1
         defer { next += 1 }
-        handles[next] = Handle(party: party, endsAt: endsAt)
-        if !context.isEmpty { contexts[next] = context }
+        handles[NumberKey(next)] = Handle(party: party, endsAt: endsAt)
+        if !context.isEmpty { contexts[NumberKey(next)] = context }
         tokens[token] = next
         firstEnd = min(firstEnd, endsAt)
         return next
@@ -107,7 +108,7 @@ final class PresentedHandles {
     // MARK: Asking
 
     /// What the handle's token says of every request.
-    func context(of number: UInt32) -> RequestContext { contexts[number] ?? RequestContext() }
+    func context(of number: UInt32) -> RequestContext { contexts[NumberKey(number)] ?? RequestContext() }
 
     enum Answer {
         case party(Party)
@@ -120,7 +121,7 @@ final class PresentedHandles {
     }
 
     /// Whom the handle was given for. It may have ended.
-    func principal(of number: UInt32) -> PrincipalID? { handles[number]?.party.principal }
+    func principal(of number: UInt32) -> PrincipalID? { handles[NumberKey(number)]?.party.principal }
 
     /// Whom the handle stands for.
     ///
@@ -130,7 +131,7 @@ final class PresentedHandles {
     func party(
         _ number: UInt32, policyIndex: LogIndex, now: Int64, time: LogTime, in catalogue: @autoclosure () -> Catalogue
     ) -> Answer {
-        guard let handle = handles[number], now < handle.endsAt else { return .unknown }
+        guard let handle = handles[NumberKey(number)], now < handle.endsAt else { return .unknown }
         let party = handle.party
         if party.policyIndex != policyIndex {
             let catalogue = catalogue()
@@ -155,10 +156,10 @@ final class PresentedHandles {
 
     /// Forgets the token's handle, which `party` does not know any longer. Returns whether there was one.
     func drop(_ token: TokenKey) -> Bool {
-        guard let number = tokens.removeValue(forKey: token), let handle = handles.removeValue(forKey: number) else {
-            return false
-        }
-        contexts[number] = nil
+        guard let number = tokens.removeValue(forKey: token),
+            let handle = handles.removeValue(forKey: NumberKey(number))
+        else { return false }
+        contexts[NumberKey(number)] = nil
         let party = handle.party
         party.handles -= 1
         let key = PartyKey(ground: party.ground, principal: party.principal, issuer: party.issuer)
@@ -179,7 +180,7 @@ final class PresentedHandles {
             handle.party.handles -= 1
             return false
         }
-        tokens = tokens.filter { handles[$0.value] != nil }
+        tokens = tokens.filter { handles[NumberKey($0.value)] != nil }
         contexts = contexts.filter { handles[$0.key] != nil }
         parties = parties.filter { $0.value.handles > 0 }
         return before - handles.count

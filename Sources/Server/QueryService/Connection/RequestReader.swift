@@ -1,3 +1,4 @@
+import Access
 import Core
 import Gate
 import Reads
@@ -11,7 +12,7 @@ final class RequestReader {
         frameBytesMax: Limits.greetingFrameBytes)
     /// The start of an incomplete frame.
     @exclusivity(unchecked) private var inbound: [UInt8] = []
-    /// GETs that were decoded and not passed on yet.
+    /// GETs and lookups that were decoded and not passed on yet.
     @exclusivity(unchecked) private var gathered: GetBatch.Gathered = GetBatch.Gathered()
 
     init(worker: LoopWorker) { self.worker = worker }
@@ -63,7 +64,8 @@ final class RequestReader {
             connection.identity.setContext(context, on: header.stream)
         }
         do throws(DecodingError) { try decode(opcode, header, &body, connection) } catch {
-            if opcode == .hello || opcode == .ping { return connection.violated(.badBody) }
+            // These are no requests. The request on a credit's stream may still wait for its turn, and must end there.
+            if opcode == .hello || opcode == .ping || opcode == .scanCredit { return connection.violated(.badBody) }
             connection.fail(header.stream, WireError(.badBody))
         }
     }
@@ -76,7 +78,7 @@ final class RequestReader {
         case .hello: if let bytesMax = connection.greet(try Hello(from: &body)) { splitter.frameBytesMax = bytesMax }
         case .ping: connection.announce(.pong(Pong(number: try Ping(from: &body).number)))
         case .cancel: connection.cancel(stream)
-        case .scanCredit: connection.continueScan(stream, granting: try ScanCredit(from: &body).batches)
+        case .scanCredit: connection.continueScan(stream, granting: Int(try ScanCredit(from: &body).batches))
         case .bind:
             connection.submit(Request(stream: stream, caller: .none, body: .bind(try Bind(from: &body))))
         case .openSession: connection.submit(try OpenSession(from: &body).handle, stream, .openSession)
@@ -92,11 +94,7 @@ final class RequestReader {
         case .count:
             let message = try Count(from: &body, features: connection.features)
             connection.submit(message.preamble.handle, stream, .count(message))
-        case .scan:
-            let message = try Scan(from: &body, features: connection.features)
-            let context: RequestContext = message.preamble.context
-            if !context.isEmpty { connection.identity.setContext(context, on: stream) }
-            connection.beginScan(message, on: stream, isDownload: header.flags & FrameHeader.download != 0)
+        case .scan: takeScan(header, body, connection)
         case .watch:
             let watch = WatchState(try Watch(from: &body), now: worker.loop.settings.clock())
             connection.submit(watch.message.preamble.handle, stream, .watch(watch, isBrief: true))
@@ -133,6 +131,30 @@ final class RequestReader {
         if !gathered.takes(head.consistency) { submitGathered(to: connection) }
         gathered.append(
             stream: stream, caller: caller, dataset: head.dataset, fields: head.fields, key: key, head.consistency)
+    }
+
+    /// A prepared lookup waits with the GETs. Any other scan is a request of its own.
+    private func takeScan(_ header: FrameHeader, _ body: ByteReader, _ connection: ClientConnection) {
+        var reader: ByteReader = body
+        let (stream, isDownload) = (header.stream, header.flags & FrameHeader.download != 0)
+        guard let message = try? Scan(from: &reader, features: connection.features) else {
+            connection.tracer.begin(.scan, on: stream, body: body)
+            return connection.fail(stream, WireError(.badBody))
+        }
+        if !message.preamble.context.isEmpty { connection.identity.setContext(message.preamble.context, on: stream) }
+        let (dataset, consistency) = (message.preamble.dataset, message.preamble.consistency)
+        guard message.mayBePrepared, let caller = connection.identity.caller(message.preamble.handle),
+            let principal = connection.identity.boundPrincipal(of: caller),
+            let plan: AccessPlan = worker.loop.plans.keptPlan(principal: principal, dataset: dataset),
+            let bound = plan.lookup(for: message.selection.filter)
+        else {
+            connection.tracer.begin(.scan, on: stream, body: body)
+            return connection.beginScan(message, on: stream, isDownload: isDownload)
+        }
+        if !gathered.takes(consistency) { submitGathered(to: connection) }
+        gathered.append(
+            stream: stream, caller: caller, dataset: dataset, fields: message.preamble.fields,
+            lookup: GetBatch.Lookup(bound, of: message, isDownload: isDownload), consistency)
     }
 
     private func submitGathered(to connection: ClientConnection) {

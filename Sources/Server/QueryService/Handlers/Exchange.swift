@@ -260,10 +260,10 @@ struct Exchange {
     /// Answers the request after a barrier instead.
     func retryAfterBarrier() { connection.submit(postponed()) }
 
-    /// The request, or the one GET at hand, to be answered later from the newest state.
+    /// The request, or the one GET or lookup at hand, to be answered later from the newest state.
     private func postponed() -> Request {
         if case let .gets(batch) = request.body {
-            loop.requestMetrics.postponedGet()
+            if batch.lastTaken?.isLookup != true { loop.requestMetrics.postponedGet() }
             return Request(
                 stream: request.stream, caller: request.caller, body: .gets(batch.last()), mustBeNewest: true,
                 stopwatch: request.stopwatch)

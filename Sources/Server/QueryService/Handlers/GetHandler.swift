@@ -6,7 +6,7 @@ import Records
 import Store
 import Wire
 
-/// Answers GET and MULTIGET.
+/// Answers GET, MULTIGET and prepared lookups.
 enum GetHandler {
     /// Answers one GET of a batch.
     ///
@@ -44,6 +44,48 @@ enum GetHandler {
                 key, at: location, fields: fields, hasContext: hasContext, info: info, through: plan, view)
             connection.answered(exchange.stream)
         } catch { exchange.refuse(error) }
+    }
+
+    /// Answers one lookup of a batch, or returns the scan that takes its place.
+    ///
+    /// - Parameter number: its number in `ahead`.
+    @inline(never)
+    static func lookUp(
+        _ get: GetBatch.Get, of batch: GetBatch, _ number: Int, in ahead: LookupsAhead, _ exchange: borrowing Exchange,
+        _ connection: ClientConnection, _ view: borrowing ReadView
+    ) -> ScanState? {
+        guard !connection.isCancelled(exchange.stream) else {
+            exchange.fail(.cancelled)
+            return nil
+        }
+        guard let plan = exchange.plan(get.dataset, for: .scan, view), exchange.admits(get.fields, by: plan) else {
+            return nil
+        }
+        let (lookup, loop) = (batch.lookup(get), exchange.loop)
+        var rest: LookupRest?
+        do throws(ReadRefusal) {
+            let found: LookupsAhead.Found?
+            do throws(StoreError) {
+                // The rights may have changed since the request came.
+                found = plan === lookup.bound.plan ? try ahead.found(number) : nil
+            } catch { throw .store(error) }
+            if let found { connection.tracer.lookup = (found.count, lookup.bound.prepared.index.id) }
+            if !exchange.releaseSpeculation(under: plan) {
+                guard let found else { return ScanState(get, of: batch, rest: nil, exchange.request) }
+                rest = try exchange.gate.lookUp(
+                    lookup, found, fields: get.fields, limits: lookup.limits(connection, loop),
+                    info: exchange.info(view, plan.schema.version), view)
+                if rest == nil { connection.answered(exchange.stream) }
+            }
+        } catch {
+            exchange.refuse(error)
+            return nil
+        }
+        loop.queryMetrics.lookedUp(by: lookup.bound.prepared.index.id)
+        if let rest { return ScanState(get, of: batch, rest: rest, exchange.request) }
+        let began: MonotonicTime = exchange.request.stopwatch.began
+        loop.requestMetrics.scans.add(nanoseconds: MonotonicTime.now().nanoseconds(since: began))
+        return nil
     }
 
     static func multiGet(_ message: MultiGetBody, _ exchange: borrowing Exchange, _ view: borrowing ReadView)

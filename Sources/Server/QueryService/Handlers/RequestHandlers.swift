@@ -3,10 +3,9 @@ import Gate
 import Store
 import Wire
 
-/// Passes each request of an event loop to its handler. GETs go straight from `RequestServer` to `GetHandler`.
+/// Passes each request of an event loop to its handler. GETs and lookups go from `RequestServer` to `GetHandler`.
 struct RequestHandlers {
     private let bind: BindHandler = BindHandler()
-    private let lookups: LookupHandler = LookupHandler()
     private let writes: WriteHandler
     private let steward: StewardHandler
     private let watches: WatchRegistry
@@ -33,8 +32,7 @@ struct RequestHandlers {
             case let .count(message): try CountHandler(exchange: exchange).begin(message, view)
             case let .countStep(state): try CountHandler(exchange: exchange).step(state, view)
             case .scan: try ScanHandler(exchange, isBrief: false)?.begin(view)
-            case let .lookup(scan):
-                if try !lookups.answer(scan, exchange, view) { try ScanHandler(exchange, isBrief: true)?.begin(view) }
+            case .briefScan: try ScanHandler(exchange, isBrief: true)?.begin(view)
             case .scanStep: try ScanHandler(exchange, isBrief: false)?.step(view)
             case let .watch(watch, isBrief):
                 try WatchHandler(exchange: exchange, registry: watches, watch: watch, isBrief: isBrief).step(view)

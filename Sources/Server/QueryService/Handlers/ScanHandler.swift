@@ -24,6 +24,7 @@ struct ScanHandler {
     }
 
     func begin(_ view: borrowing ReadView) throws(ReadRefusal) {
+        if scan.continuesLookup { return try continueLookup(view) }
         let message: Scan = scan.message
         // Another scan has turned out to be long since this one came, or this one is no prepared lookup after all.
         // Brief steps that end in a partial batch must be few.
@@ -41,6 +42,15 @@ struct ScanHandler {
         } else {
             try step(isFirst: true, view)
         }
+    }
+
+    /// Ends the step that a lookup has begun, which a daily limit or a full batch has stopped.
+    private func continueLookup(_ view: borrowing ReadView) throws(ReadRefusal) {
+        scan.continuesLookup = false
+        guard let plan = exchange.plan(scan.message.preamble.dataset, for: .scan, view) else { return }
+        try exchange.gate.checkProgress(of: scan.batch)
+        if scan.batch.awaitsShare { return try continueBatch(from: .at([]), began: .now(), plan, view) }
+        try scan.send(isComplete: false, exchange.info(view, plan.schema.version), plan, exchange, view)
     }
 
     private func beginMoment(_ view: borrowing ReadView) throws(ReadRefusal) {
@@ -156,7 +166,7 @@ struct ScanHandler {
 
     /// The sort for the rest of the batch. That of a whole batch after the first may serve several.
     private func nextSort(_ plan: AccessPlan) -> BatchSort {
-        let rows = scan.limits(exchange.connection, exchange.settings).rows - scan.batch.count
+        let rows = scan.limits(exchange.connection, exchange.loop).rows - scan.batch.count
         let recordsMax = exchange.settings.sortedRecords
         guard scan.partial == nil, !scan.token.isEmpty else { return BatchSort(rows: rows, recordsMax: recordsMax) }
         return exchange.loop.keptSorts.sort(
@@ -189,7 +199,7 @@ struct ScanHandler {
         isFull: Bool, isComplete: Bool
     ) {
         let batch: RowBatch = scan.batch
-        let limits: BatchLimits = scan.limits(exchange.connection, exchange.settings)
+        let limits: BatchLimits = scan.limits(exchange.connection, exchange.loop)
         search.wantedRecords = limits.rows - batch.count
         var stepLimits: BatchLimits = limits
         if isBrief {
@@ -215,7 +225,7 @@ struct ScanHandler {
     }
 
     /// Leaves the rest of the batch to a next step.
-    func continueBatch(
+    private func continueBatch(
         from start: ReadView.Start, began: MonotonicTime, _ plan: AccessPlan, _ view: borrowing ReadView
     ) throws(ReadRefusal) {
         scan.partial = PartialBatch(

@@ -34,8 +34,8 @@ struct PartialBatch {
 /// A scan, from its request to its last frame. Owned by its connection.
 final class ScanState {
     let message: Scan
-    /// The prepared lookup that had the filter's shape when the request came.
-    var lookup: BoundLookup?
+    /// Whether `batch` has the rows of a lookup that has just been stopped, in the turn's snapshot.
+    var continuesLookup: Bool = false
     /// Whether a step is queued or running. Otherwise the scan waits for credit.
     private(set) var isStepping: Bool = true
     private let caller: Caller
@@ -43,7 +43,7 @@ final class ScanState {
     private var credit: Int
     /// What the first batch is counted as, beside its records.
     private var uncounted: ReadCounts
-    let batch: RowBatch = RowBatch()
+    let batch: RowBatch
     /// Records that may still be sent; nil for no limit.
     private var remaining: Int?
     var position: ReadView.Start = .at([])
@@ -64,7 +64,8 @@ final class ScanState {
     /// Bytes of a SCAN_BATCH before its rows: header, info and their number.
     static let headBytes: Int = Limits.frameHeaderBytes + 32 + 4
 
-    init(message: Scan, caller: Caller, isDownload: Bool) {
+    init(message: Scan, caller: Caller, isDownload: Bool, batch: RowBatch = RowBatch()) {
+        self.batch = batch
         uncounted = message.token.isEmpty ? ReadCounts(requests: 1, downloads: isDownload ? 1 : 0) : ReadCounts()
         self.message = message
         self.caller = caller
@@ -73,12 +74,31 @@ final class ScanState {
         remaining = message.limit == 0 ? nil : Int(message.limit)
     }
 
+    /// Creates the scan that takes the place of a lookup.
+    ///
+    /// - Parameters:
+    ///   - rest: nil if the lookup has logged and charged nothing.
+    ///   - request: that of the batch.
+    convenience init(_ get: GetBatch.Get, of gets: GetBatch, rest: LookupRest?, _ request: Request) {
+        let lookup: GetBatch.Lookup = gets.lookup(get)
+        // The connection has the context, and `caller` stands for the handle.
+        let preamble = RequestPreamble(
+            handle: 0, dataset: get.dataset, consistency: gets.consistency, fields: get.fields)
+        let message = Scan(
+            preamble: preamble, selection: Selection(filter: lookup.filter), limit: lookup.limit,
+            batchRecords: lookup.batchRecords, credit: lookup.credit)
+        self.init(message: message, caller: get.caller, isDownload: lookup.isDownload, batch: rest?.rows ?? RowBatch())
+        askedAt = request.stopwatch.began
+        guard let rest else { return }
+        (position, folding, continuesLookup) = (rest.position, lookup.bound.plan.folding, true)
+    }
+
     /// Whether the client has no rows of it yet, by this request or an earlier one.
     var isAtFirstBatch: Bool { uncounted.requests > 0 }
 
     /// Adds credit. Returns the first step of the next batch if that may begin now.
-    func nextStep(granting batches: UInt16, on stream: UInt32) -> Request? {
-        credit += Int(batches)
+    func nextStep(granting batches: Int, on stream: UInt32) -> Request? {
+        credit += batches
         guard !isStepping, credit > 0 else { return nil }
         (isStepping, askedAt) = (true, .now())
         return Request(
@@ -87,13 +107,8 @@ final class ScanState {
     }
 
     /// Returns when the next batch is full.
-    func limits(_ connection: ClientConnection, _ settings: borrowing QuerySettings) -> BatchLimits {
-        var limits = BatchLimits(
-            rows: Int(message.batchRecords), batchBytes: settings.batchBytes,
-            frameBytes: connection.outbox.frameBytesMax, headBytes: Self.headBytes,
-            tailBytes: Limits.pageTokenBytes)
-        limits.rows = min(limits.rows, remaining ?? .max)
-        return limits
+    func limits(_ connection: ClientConnection, _ loop: LoopContext) -> BatchLimits {
+        BatchLimits(scanning: message.batchRecords, remaining: remaining ?? .max, connection, loop)
     }
 
     /// Adds rows to the batch, and moves the position past them. Returns whether none are left.
@@ -105,7 +120,7 @@ final class ScanState {
             batch, for: message, by: &search, from: position, limits: limits, examinedMax: examinedMax(), at: moment,
             view)
         folding = search.plan.folding
-        if let last = end.lastKey { position = batch.omission == nil ? .after(last) : .at(last) }
+        if let last = end.lastKey { position = batch.position(at: last) }
         return end.isComplete
     }
 
@@ -118,33 +133,8 @@ final class ScanState {
         mustBeNewest = exchange.basis.isNewest
         let progress: ScanProgress = try frame(isComplete: isComplete, info, plan, exchange.gate, view)
         if let sorted { exchange.loop.keptSorts.keep(sorted, until: token, at: exchange.settings.clock()) }
-        recordLatency(in: exchange.loop)
+        exchange.loop.requestMetrics.scans.add(nanoseconds: MonotonicTime.now().nanoseconds(since: askedAt))
         if progress == .more { exchange.connection.continueScan(exchange.stream) } else { exchange.finish() }
-    }
-
-    /// Whether one batch would end the scan. It logs and charges nothing.
-    func fitsOneBatch(_ search: consuming QueryPlan, _ limits: BatchLimits, _ view: borrowing ReadView)
-        throws(StoreError) -> Bool
-    {
-        let (rows, bytes) = try RowBatch.measure(message, by: search, from: position, view)
-        return bytes < limits.softBytes && (rows < limits.rows || rows == remaining)
-    }
-
-    /// Answers with one batch, and leaves this scan as it is. Throws if it would need more.
-    func answerWhole(
-        by search: inout QueryPlan, _ limits: BatchLimits, _ info: ReplyInfo, through gate: GatedRead,
-        _ view: borrowing ReadView
-    ) throws(ReadRefusal) {
-        let copy = ScanState(message: message, caller: caller, isDownload: uncounted.downloads > 0)
-        let isComplete = try copy.fill(by: &search, limits, examinedMax: .max, gate, view)
-        try gate.checkProgress(of: copy.batch)
-        guard try copy.frame(isComplete: isComplete, info, search.plan, gate, view) != .more else {
-            throw .error(WireError(.tooLarge))
-        }
-    }
-
-    func recordLatency(in loop: LoopContext) {
-        loop.requestMetrics.scans.add(nanoseconds: MonotonicTime.now().nanoseconds(since: askedAt))
     }
 
     private func frame(
@@ -152,7 +142,8 @@ final class ScanState {
     ) throws(ReadRefusal) -> ScanProgress {
         plan.counts += completeBatch()
         let progress: ScanProgress = isComplete ? .complete : remaining == 0 ? .paused : .more
-        token = try gate.send(batch, for: message, progress: progress, next: position, info: info, through: plan, view)
+        token = try gate.send(
+            batch, by: message.paging, progress: progress, next: position, info: info, through: plan, view)
         return progress
     }
 
@@ -163,5 +154,22 @@ final class ScanState {
         credit -= 1
         uncounted.records = UInt64(batch.count)
         return exchange(&uncounted, with: ReadCounts())
+    }
+}
+
+extension BatchLimits {
+    /// The limits of a scan's next batch, if so many records may still be sent.
+    fileprivate init(scanning rows: UInt16, remaining: Int, _ connection: ClientConnection, _ loop: LoopContext) {
+        self.init(
+            rows: Int(rows), batchBytes: loop.settings.batchBytes, frameBytes: connection.outbox.frameBytesMax,
+            headBytes: ScanState.headBytes, tailBytes: Limits.pageTokenBytes)
+        self.rows = min(self.rows, remaining)
+    }
+}
+
+extension GetBatch.Lookup {
+    /// Returns when its batch is full.
+    func limits(_ connection: ClientConnection, _ loop: LoopContext) -> BatchLimits {
+        BatchLimits(scanning: batchRecords, remaining: limit == 0 ? .max : Int(limit), connection, loop)
     }
 }

@@ -31,7 +31,7 @@ final class LoopContext: @unchecked Sendable {
     @exclusivity(unchecked) private(set) var isOutOfService: Bool = false
     /// No turn's snapshot has had a level that is served. A level never falls, so this stays false once it is.
     @exclusivity(unchecked) private var awaitsUpgrade: Bool = true
-    var queryMetrics: QueryMetrics = QueryMetrics()
+    @exclusivity(unchecked) var queryMetrics: QueryMetrics = QueryMetrics()
     var keptViews: KeptViews = KeptViews()
     var moments: KeptMoments = KeptMoments()
     var keptSorts: KeptSorts = KeptSorts()

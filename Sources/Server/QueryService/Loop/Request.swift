@@ -9,7 +9,7 @@ final class Request {
         case bind(Bind)
         /// With a sample it is a next step.
         case describe(Describe, KeySample? = nil)
-        /// GETs that came together; they have their own streams and principals.
+        /// GETs and prepared lookups that came together; they have their own streams and principals.
         case gets(GetBatch)
         case multiGet(MultiGetBody)
         case count(Count)
@@ -17,9 +17,9 @@ final class Request {
         case countStep(CountState)
         /// The first step of a scan.
         case scan(ScanState)
-        /// The same of a prepared lookup, or of a scan that is expected to be as short. It does little, and leaves the
-        /// rest to long steps.
-        case lookup(ScanState)
+        /// The same of a scan that is expected to be as short as a lookup. It does little, and leaves the rest to long
+        /// steps.
+        case briefScan(ScanState)
         /// A next step of the scan that runs on the stream; of a batch that has begun, or of a new one.
         case scanStep(isPartial: Bool, Consistency)
         /// A step of a WATCH. A brief one does little, and leaves the rest to a long one.
@@ -61,6 +61,8 @@ final class Request {
     var turn = 0
     /// Where its next GETs begin among those that the worker has looked for ahead.
     var ahead = 0
+    /// The same for its next lookups.
+    var lookupsAhead: Int = 0
     /// Of GETs, from when the worker has first looked at them. Others have theirs in the `RequestTracer`.
     @exclusivity(unchecked) var stopwatch: Stopwatch
 
@@ -102,7 +104,7 @@ final class Request {
     /// Records are read for it, or counted.
     var readsRecords: Bool {
         switch body {
-        case .gets, .multiGet, .count, .countStep, .scan, .lookup, .scanStep, .watch: true
+        case .gets, .multiGet, .count, .countStep, .scan, .briefScan, .scanStep, .watch: true
         case .bind, .describe, .write, .load, .openSession, .steward: false
         }
     }
@@ -112,10 +114,10 @@ final class Request {
         switch body {
         case .bind: "bind"
         case .describe: "describe"
-        case .gets: "get"
+        case let .gets(batch): batch.lastTaken?.isLookup == true ? "scan" : "get"
         case .multiGet: "multiget"
         case .count, .countStep: "count"
-        case .scan, .lookup, .scanStep: "scan"
+        case .scan, .briefScan, .scanStep: "scan"
         case .watch: "watch"
         case let .write(write): "\(write.opcode)"
         case .load: "load"
@@ -137,7 +139,7 @@ extension Request.Body {
         case let .watch(_, isBrief): !isBrief
         case let .steward(call): !call.method.changes
         case let .write(write): write.body.count > Limits.lightRequestBytes
-        case .bind, .gets, .lookup, .openSession: false
+        case .bind, .gets, .briefScan, .openSession: false
         }
     }
 
@@ -148,7 +150,7 @@ extension Request.Body {
         case let .gets(batch): consistency = batch.consistency
         case let .multiGet(message): consistency = message.head.consistency
         case let .count(message): consistency = message.preamble.consistency
-        case let .scan(scan), let .lookup(scan): consistency = scan.message.preamble.consistency
+        case let .scan(scan), let .briefScan(scan): consistency = scan.message.preamble.consistency
         case let .countStep(state): consistency = state.message.preamble.consistency
         case let .scanStep(_, asked): consistency = asked
         case .bind, .write, .load, .openSession, .watch, .steward: return nil

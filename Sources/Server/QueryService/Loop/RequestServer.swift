@@ -9,11 +9,13 @@ import Wire
 ///
 /// It collects what a turn leaves to do. Both lists are empty between turns.
 final class RequestServer {
-    /// GETs of a connection that are answered before those of the next one.
+    /// GETs and lookups of a connection that are answered before those of the next one.
     static let getsAtOnce: Int = 16
 
     /// The records that the next GETs ask for.
     let ahead: RecordsAhead = RecordsAhead()
+    /// The next lookups.
+    let lookups: LookupsAhead = LookupsAhead()
     /// The requests whose lease has ended, or for which the snapshot does not reach as far as it must.
     var postponed: [WorkItem] = []
     /// The connections that the turn has answered.
@@ -50,7 +52,7 @@ final class RequestServer {
     /// Ends a request, or all GETs that are left of it.
     func fail(_ item: WorkItem, _ error: WireError) {
         if case let .gets(batch) = item.request.body {
-            loop.requestMetrics.leaveGetsOut(batch.count)
+            loop.requestMetrics.leaveGetsOut(batch.count - batch.lookupCount)
             item.endGets { item.connection.fail($0, error) }
         } else {
             item.connection.fail(item.request.stream, error)
@@ -110,15 +112,18 @@ final class RequestServer {
         let keys = batch.keys
         var touched = GetBatch.Gathered()
         var answered = batch.count
+        var (nextGet, nextLookup, answeredLookups) = (item.request.ahead, item.request.lookupsAhead, 0)
         loop.requestMetrics.beginGets()
         connection.tracer.beginGets(item.request)
         defer {
             connection.tracer.endGets()
-            count(answered - batch.count - touched.count, item.request.ground)
-            loop.requestMetrics.endGets(answered - batch.count - touched.count, since: item.request.stopwatch.began)
+            let taken = answered - batch.count - touched.count
+            count(taken, item.request.ground)
+            loop.requestMetrics.endGets(taken - answeredLookups, since: item.request.stopwatch.began)
             if !touched.isEmpty {
                 let rest = Request(
-                    stream: 0, caller: .none, body: .gets(GetBatch(touched)), stopwatch: item.request.stopwatch)
+                    stream: 0, caller: .none, body: .gets(GetBatch(touched)), mustBeNewest: item.request.mustBeNewest,
+                    stopwatch: item.request.stopwatch)
                 rest.ground = item.request.ground
                 rest.speculation = item.request.speculation.take()
                 postponed.append(WorkItem(connection: connection, request: rest))
@@ -126,21 +131,29 @@ final class RequestServer {
         }
         // One exchange serves all GETs, with their streams and callers in turn.
         var exchange = Exchange(item, basis: basis, loop: loop)
-        for number in 0..<Self.getsAtOnce {
+        for _ in 0..<Self.getsAtOnce {
             guard let get = batch.takeNext() else { return false }
             if let scope, !scope.isWhole,
                 !SkipCheck(scope, loop).permits(get, keys.span.bytes.extracting(get.key), from: connection, view)
             {
-                touched.append(get, keys.span.bytes.extracting(get.key), batch.consistency)
+                touched.append(get, of: batch)
+            } else if get.isLookup {
+                exchange.stream = get.stream
+                answeredLookups += 1
+                connection.tracer.lookup = (0, nil)
+                if exchange.identify(get.caller, view),
+                    let scan = GetHandler.lookUp(get, of: batch, nextLookup, in: lookups, exchange, connection, view)
+                {
+                    begin(scan, inPlaceOf: get, of: item, basis, view)
+                }
             } else {
                 exchange.stream = get.stream
                 if exchange.identify(get.caller, view) {
                     GetHandler.get(
-                        get, keys.span.bytes.extracting(get.key), at: ahead[item.request.ahead + number], exchange,
-                        connection, view
-                    )
+                        get, keys.span.bytes.extracting(get.key), at: ahead[nextGet], exchange, connection, view)
                 }
             }
+            if get.isLookup { nextLookup += 1 } else { nextGet += 1 }
             guard connection.isOpen, batch.count > 0 else { return false }
             if loop.isOutOfService {
                 answered -= batch.count
@@ -153,5 +166,19 @@ final class RequestServer {
             }
         }
         return true
+    }
+
+    /// Takes the first step of the scan that a lookup has become, on the lookup's ground.
+    @inline(never)
+    private func begin(
+        _ scan: ScanState, inPlaceOf get: GetBatch.Get, of item: WorkItem, _ basis: Basis, _ view: borrowing ReadView
+    ) {
+        let request = Request(
+            stream: get.stream, caller: get.caller, body: .briefScan(scan), mustBeNewest: item.request.mustBeNewest)
+        (request.ground, request.wantsBarrier) = (item.request.ground, item.request.wantsBarrier)
+        item.connection.scans.add(scan, on: get.stream)
+        item.connection.tracer.separateLookup(on: get.stream)
+        let own = WorkItem(connection: item.connection, request: request)
+        handlers.handle(Exchange(own, basis: basis, loop: loop), view)
     }
 }

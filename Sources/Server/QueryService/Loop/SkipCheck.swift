@@ -17,7 +17,7 @@ struct SkipCheck {
         if scope.isWhole { return true }
         let request = item.request
         switch request.body {
-        // Each GET is checked when it is answered.
+        // Each GET or lookup is checked when it is answered.
         case .gets: return true
         case let .multiGet(message):
             guard let plan = plan(request.caller, item.connection, message.head.dataset, view) else { return false }
@@ -29,7 +29,7 @@ struct SkipCheck {
             return message.count > 0
         case let .count(message): return permits(message.preamble.dataset, item, view)
         case let .countStep(state): return permits(state.message.preamble.dataset, item, view)
-        case let .scan(scan), let .lookup(scan): return permits(scan.message.preamble.dataset, item, view)
+        case let .scan(scan), let .briefScan(scan): return permits(scan.message.preamble.dataset, item, view)
         case let .watch(watch, _): return permits(watch.message.preamble.dataset, item, view)
         case .scanStep:
             // One that has ended meanwhile asks for nothing any more.
@@ -44,7 +44,7 @@ struct SkipCheck {
         _ get: GetBatch.Get, _ key: RawSpan, from connection: ClientConnection, _ view: borrowing ReadView
     ) -> Bool {
         guard let plan = plan(get.caller, connection, get.dataset, view) else { return false }
-        return scope.permits(key, by: plan)
+        return get.isLookup ? scope.permits(get.dataset) : scope.permits(key, by: plan)
     }
 
     private func permits(_ dataset: DatasetID, _ item: WorkItem, _ view: borrowing ReadView) -> Bool {

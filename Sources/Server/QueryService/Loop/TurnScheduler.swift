@@ -23,6 +23,8 @@ final class TurnScheduler {
     private static let getsAhead: Int = 32
     /// A cold loop takes more, to fill the disk's queue.
     private static let coldGetsAhead: Int = 128
+    /// Lookups that are searched together. Each may have `Limits.lookupEntries` records.
+    private static let lookupsAhead: Int = 16
     /// Bytes of answers that are worth a write of their own before the turn ends.
     private static let writtenAtOnce: Int = 4_096
 
@@ -89,6 +91,7 @@ final class TurnScheduler {
         }
         upcoming.removeAll(keepingCapacity: true)
         server.ahead.removeAll()
+        server.lookups.removeAll()
         loop.turnMetrics.longMax = max(loop.turnMetrics.longMax, longs)
         return longs > 0
     }
@@ -98,7 +101,7 @@ final class TurnScheduler {
     /// Serves the next few short requests.
     private func serveShort(_ older: Basis, _ leased: ReadScope?, _ view: borrowing ReadView, at began: MonotonicTime) {
         takeUpcoming(view)
-        let fetched = server.ahead.count > 0 ? MonotonicTime.now() : began
+        let fetched = server.ahead.count + server.lookups.count > 0 ? MonotonicTime.now() : began
         var isAfterOthers = false
         for item in upcoming {
             let (request, connection) = (item.request, item.connection)
@@ -122,22 +125,31 @@ final class TurnScheduler {
 
     /// Takes short requests that are to be answered now, and looks for their records together.
     private func takeUpcoming(_ view: borrowing ReadView) {
-        let ahead = server.ahead
+        let (ahead, lookups) = (server.ahead, server.lookups)
         upcoming.removeAll(keepingCapacity: true)
         ahead.removeAll()
+        lookups.removeAll()
         let getsMax = view.isCold ? Self.coldGetsAhead : Self.getsAhead
-        while upcoming.count < Self.shortAtOnce, ahead.count < getsMax, let item = short.next() {
+        while upcoming.count < Self.shortAtOnce, ahead.count < getsMax, lookups.count < Self.lookupsAhead,
+            let item = short.next()
+        {
             upcoming.append(item)
             // A false token costs up to half a millisecond, and whoever sends them sends many: the clock is read after
             // each.
             if case let .bind(message) = item.request.body, !message.token.isEmpty { break }
             guard case let .gets(batch) = item.request.body else { continue }
-            item.request.ahead = ahead.count
+            (item.request.ahead, item.request.lookupsAhead) = (ahead.count, lookups.count)
             let keys = batch.keys
             for get in batch.upcoming(RequestServer.getsAtOnce) {
-                ahead.append(keys.span.bytes.extracting(get.key), in: get.dataset)
+                if get.isLookup {
+                    let lookup: GetBatch.Lookup = batch.lookup(get)
+                    view.add(lookup.bound, rows: lookup.limits(item.connection, loop).rows, to: lookups)
+                } else {
+                    ahead.append(keys.span.bytes.extracting(get.key), in: get.dataset)
+                }
             }
         }
+        view.fetch(lookups)
         view.fetch(ahead)
     }
 }

@@ -8,7 +8,7 @@ import Wire
 
 /// Times the requests of one connection, and reports those that were slow or refused.
 ///
-/// GETs that came together share the stopwatch of their `Request`. One gets a trace only when it is late, refused or held
+/// GETs and lookups that came together share the stopwatch of their `Request`. One gets a trace only when it is late, refused or held
 /// for the disclosure log, so the others cost nothing here.
 struct RequestTracer {
     private let loop: LoopContext
@@ -23,6 +23,8 @@ struct RequestTracer {
     /// The GETs that are being answered.
     private var gets: Request?
     private var areGetsLate: Bool = false
+    /// What the lookup among them that was taken last has read.
+    var lookup: (examined: Int, index: UInt32?) = (0, nil)
     /// Like `reason`, of the request that ends next.
     private var error: UInt16 = 0
     private var reason: String = ""
@@ -75,11 +77,14 @@ struct RequestTracer {
     /// Until `endGets`, a GET that ends is the one that was last taken from this request.
     @inline(__always)
     mutating func beginGets(_ request: Request) {
-        (gets, areGetsLate) = (request, request.stopwatch.nanoseconds >= slowNanoseconds)
+        (gets, areGetsLate, lookup) = (request, request.stopwatch.nanoseconds >= slowNanoseconds, (0, nil))
     }
 
     @inline(__always)
     mutating func endGets() { (gets, areGetsLate) = (nil, false) }
+
+    /// Gives the lookup that was taken last a trace of its own, since it becomes a scan.
+    mutating func separateLookup(on stream: UInt32) { traces[stream] = traceInBatch() }
 
     // MARK: Ends
 
@@ -129,11 +134,19 @@ struct RequestTracer {
             trace.stopwatch.enter(.sync, at: .now())
             return trace
         }
+        var trace: RequestTrace = traceInBatch()
+        trace.stopwatch.enter(.sync, at: trace.stopwatch.began)
+        return trace
+    }
+
+    /// The trace of the GET or lookup that was taken last.
+    private func traceInBatch() -> RequestTrace {
         guard let gets, case let .gets(batch) = gets.body, let get = batch.lastTaken else {
             return RequestTrace(operation: .get)
         }
-        var trace = RequestTrace(operation: .get, dataset: get.dataset, caller: get.caller, stopwatch: gets.stopwatch)
-        trace.stopwatch.enter(.sync, at: trace.stopwatch.began)
+        var trace = RequestTrace(
+            operation: get.isLookup ? .scan : .get, dataset: get.dataset, caller: get.caller, stopwatch: gets.stopwatch)
+        if get.isLookup { (trace.examined, trace.index) = lookup }
         return trace
     }
 

@@ -49,9 +49,9 @@ import Core
     /// Bytes of keys after the sixteenth.
     @exclusivity(unchecked) private var rest: [UInt8] = []
     /// What the last `fetch` went through; nil before it.
-    @exclusivity(unchecked) private var way: Way?
+    @exclusivity(unchecked) fileprivate var way: Way?
 
-    @safe private struct Way {
+    @safe fileprivate struct Way {
         let tree: PageTree
         let transaction: OpaquePointer
         let snapshot: UInt64
@@ -119,6 +119,21 @@ extension ReadTransaction {
         guard environment.readsPages, let tree = PageTree(of: database, self) else { return ahead.giveUp() }
         ahead.fetch(from: tree, valueBytes: valueBytes, cold: monitor?.isCold == true ? monitor : nil)
         unsafe ahead.found(in: tree, pointer, snapshot: id)
+    }
+
+    /// Calls with the entries of the leaf to which `fetch` has led a key, from the last one that is not above that key, or else from the first. Ends when `body` says false, at
+    /// the leaf's end, and at damage. Makes no call unless that `fetch` was of this snapshot.
+    @inline(__always)
+    package borrowing func walkLeaf(of number: Int, in ahead: Lookahead, _ body: (_ key: RawSpan, _ value: RawSpan) -> Bool) {
+        guard let way = unsafe ahead.way, unsafe way.transaction == pointer, way.snapshot == id, let (leaf, first) = way.tree.position(of: unsafe ahead.walks[number]),
+            let entries = try? way.tree.entries(leaf, isLeaf: true)
+        else { return }
+        for position in first..<max(first, entries) {
+            guard let entry = try? way.tree.entry(leaf, position) else { return }
+            let key = unsafe RawSpan(_unsafeStart: way.tree.address(entry.key), byteCount: entry.keyBytes)
+            let value = unsafe RawSpan(_unsafeStart: way.tree.address(entry.value), byteCount: entry.valueBytes)
+            guard body(key, value) else { return }
+        }
     }
 
     /// The value of the key that is `prefix`, big-endian, and `key`, of at most 507 bytes.

@@ -209,6 +209,12 @@ import Synchronization
         return true
     }
 
+    /// The leaf in which a walk has ended, and the last entry there that is not above its key, or else the first one.
+    func position(of walk: Lookahead.Walk) -> (leaf: Int, entry: Int)? {
+        let leaf = walk.list & ~(pageBytes - 1)
+        return walk.left == 1 ? (leaf, (walk.list - leaf - Self.listAt) / 2) : nil
+    }
+
     // MARK: One entry after the other
 
     /// Where an entry's key and its value lie in the map, and their bytes.

@@ -46,6 +46,29 @@ enum IndexEntries {
         } catch { throw failure(error) }
     }
 
+    /// Walks forwards like `walk`, in the leaf to which `fetch` has led the key `low`.
+    ///
+    /// - Returns: false unless the leaf has sound entries from one below the range to the one that ends the walk. The
+    ///   calls of `body` then do not count, and `walk` must decide.
+    @inline(__always)
+    static func walkLeaf(
+        of number: Int, in ahead: Lookahead, from low: RawSpan, to high: RawSpan,
+        _ transaction: borrowing ReadTransaction, _ body: (_ key: RawSpan) throws(StoreError) -> Bool
+    ) -> Bool {
+        var (isFirst, hasEnded) = (true, false)
+        transaction.walkLeaf(of: number, in: ahead) { key, value in
+            guard (try? verify(key, value)) != nil, (key.order(low) < 0) == isFirst else { return false }
+            if exchange(&isFirst, with: false) { return true }
+            if key.order(high) < 0 {
+                guard let goesOn = try? body(key) else { return false }
+                if goesOn { return true }
+            }
+            hasEnded = true
+            return false
+        }
+        return hasEnded
+    }
+
     /// Walks forwards over many entries, whose pages lie all over the file: each is fetched ahead.
     @inline(__always)
     static func walkFar(

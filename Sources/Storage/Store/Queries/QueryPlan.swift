@@ -31,8 +31,6 @@ package struct QueryPlan {
     package internal(set) var effort = Effort()
     /// The records that a scan of the dataset has passed. Hidden ones count, so this is for administrators only.
     package internal(set) var scanned: Int = 0
-    /// The keys that a prepared lookup has found. It has no paths then.
-    var found: LookupBuffer?
 
     /// Sorts the batch if the query lacks an index. It lasts for all steps of that batch.
     package var sort: BatchSort?
@@ -49,9 +47,6 @@ package struct QueryPlan {
     package static let recordCost = 8
     /// Looking for words in so many bytes costs as much as a record of a scan.
     static let foldedBytesPerRecord: Int = 32
-
-    /// Whether it is a prepared lookup, which finds at most `Limits.lookupEntries` records.
-    package var isLookup: Bool { found != nil }
 
     /// The query has an order, and no index for it.
     package var lacksIndex: Bool { query.order != nil && paths.isEmpty }

@@ -19,7 +19,6 @@ extension ReadView {
         examinedMax: Int, _ body: Found
     ) throws(StoreError) -> ScanEnd {
         Self.check(search.plan, state.policyIndex)
-        if let found = search.found { return try read(found, &search, body) }
         let query = search.query
         var (keys, start) = (keys, start)
         if let terms = query.keys { (keys.from, keys.to) = terms.narrowing(from: keys.from, to: keys.to) }
@@ -95,7 +94,7 @@ extension ReadView {
             reader.transaction, databases, key, slot, search.plan, search.query, &search.effort.foldedBytes, body)
     }
 
-    private static func visit(
+    static func visit(
         _ transaction: borrowing ReadTransaction, _ databases: Databases, _ key: RawSpan, _ slot: RecordLocation,
         _ plan: AccessPlan, _ query: Query, _ foldedBytes: inout Int, _ body: Found
     ) throws(StoreError) -> Bool {
