@@ -270,6 +270,7 @@ let tools: [Target] = [
             "BenchProfile", "BenchReport", "BenchMeasure", "CWorkloads", "Harness", arguments,
         ], settings: unoptimizedInTests),
     program("Bench/Counts", named: "kho-counts", uses: ["Core", "BenchEngine", "CKhoCounters", "Harness"]),
+    program("Bench/Ways/Swift", named: "kho-calls", uses: ["KhoClient"]),
     module(
         "Bench/Engine", named: "BenchEngine",
         uses: [

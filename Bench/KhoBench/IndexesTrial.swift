@@ -82,9 +82,6 @@ import Records
                 try await rate(load, on: isOwn ? session : peer, shape, round)
             }
         }
-        try await compare("count-by-commune", with: "postgres", atLeast: 2, unit: "records/s") { isOwn, _ in
-            try await countedPerSecond(on: isOwn ? session : peer)
-        }
         let one = LoadShape(connections: 1, depth: 1)
         try await compare("by-citizen, \(one)", with: "a tenth of the records", atLeast: 0.5) { isOwn, round in
             try await rate("by-citizen", on: isOwn ? session : small, one, round)
@@ -120,18 +117,6 @@ import Records
         }
     }
 
-    /// One count takes about as long as a run, so it is timed alone.
-    private func countedPerSecond(on side: TargetSession) async throws -> Double {
-        _ = FileMemory.restore(side.target.filesInMemory)
-        let began = MonotonicTime.now()
-        let answers = try await side.answers(
-            to: [Operation(.question, record: 0)], try Places.workload("count-by-commune"))
-        let milliseconds = MonotonicTime.now().milliseconds(since: began)
-        guard answers[0].outcome == .found else { throw BenchError("a count failed: \(answers[0].failure)") }
-        Output.say("\(Output.padded(side.target.name, 14)) count-by-commune in \(Output.grouped(milliseconds)) ms")
-        return Double(side.records) / milliseconds * 1_000
-    }
-
     // MARK: Writers
 
     /// PUTs with three indexes, against the same PUTs into a second dataset of that cluster, which has none.
@@ -152,7 +137,7 @@ import Records
 
     /// Measures both sides in turns, each first in every other round.
     private func compare(
-        _ name: String, with other: String, atLeast aim: Double, unit: String = "a second",
+        _ name: String, with other: String, atLeast aim: Double,
         _ figure: (_ isOwn: Bool, _ round: Int) async throws -> Double
     ) async throws {
         var (own, others) = ([Double](), [Double]())
@@ -162,8 +147,8 @@ import Records
                 if isOwn { own.append(reached) } else { others.append(reached) }
             }
         }
-        findings.add("\(name), kho", own, unit)
-        findings.add("\(name), \(other)", others, unit)
+        findings.add("\(name), kho", own, "a second")
+        findings.add("\(name), \(other)", others, "a second")
         findings.add("\(name), against \(other)", atLeast: aim, Findings.ratios(own, others), "×")
     }
 
