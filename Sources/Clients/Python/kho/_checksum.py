@@ -2,13 +2,13 @@
 
 from __future__ import annotations
 
-import functools
 import struct
 from typing import Final
 
 #: The polynomial of CRC-32C, reflected.
 _POLYNOMIAL: Final = 0x82F63B78
 _LANE: Final = 1024
+_UNIT: Final = 4
 
 
 def _masks() -> list[int]:
@@ -39,7 +39,7 @@ def crc32c(data: bytes, checksum: int = 0) -> int:
     block, where a table takes one for each byte.
     """
     register = checksum ^ 0xFFFFFFFF
-    if len(data) >= 4 * _LANE:
+    if len(data) > _LANE:
         register, data = _folded(data, register)
     for start in range(0, len(data), _LANE):
         block = data[start : start + _LANE]
@@ -52,45 +52,19 @@ def crc32c(data: bytes, checksum: int = 0) -> int:
 
 
 def _folded(data: bytes, register: int) -> tuple[int, bytes]:
-    """A register and `_LANE` bytes that have the checksum of all of the data.
+    """A register and 209 units of 4 bytes that have the checksum of all of the data.
 
-    A CRC is linear. So each 32-bit word of a block can be replaced by one that does the same `_LANE` bytes later, and
-    added to the word there. The map is a table for each pair of bytes, in and out; `translate` and whole numbers of
-    `_LANE` bytes do it for all words of a block at once. Bytes are kept by their place in the word: first, second,
-    third, fourth.
+    The polynomial divides x^209 + x^144 + x^54 + x^39 + x^14 + 1, also if x stands for a whole unit. So a unit can be
+    dropped if it is added to those 65, 155, 170, 195 and 209 units later. That is done for 65 units at a time.
     """
-    quarter = _LANE // 4
-    head = len(data) % _LANE
-    register = crc32c(data[:head], register ^ 0xFFFFFFFF) ^ 0xFFFFFFFF
-    first = (int.from_bytes(data[head : head + 4], "little") ^ register).to_bytes(4, "little") + data[
-        head + 4 : head + _LANE
-    ]
-    block = first[0::4] + first[1::4] + first[2::4] + first[3::4]
-    maps = _fold_maps()
-    for start in range(head + _LANE, len(data), _LANE):
-        then = data[start : start + _LANE]
-        total = int.from_bytes(then[0::4] + then[1::4] + then[2::4] + then[3::4], "little")
-        for place, (a, b, c, d) in enumerate(maps):
-            part = block[place * quarter : (place + 1) * quarter]
-            total ^= int.from_bytes(
-                part.translate(a) + part.translate(b) + part.translate(c) + part.translate(d), "little"
-            )
-        block = total.to_bytes(_LANE, "little")
-    last = bytearray(_LANE)
-    for place in range(4):
-        last[place::4] = block[place * quarter : (place + 1) * quarter]
-    return 0, bytes(last)
-
-
-@functools.cache
-def _fold_maps() -> list[tuple[bytes, ...]]:
-    """For each byte of a word that is moved on by `_LANE` bytes: what it adds to each byte of the word there."""
-    zeros = bytes(_LANE)
-    basis = [crc32c(zeros, 1 << bit ^ 0xFFFFFFFF) ^ 0xFFFFFFFF for bit in range(32)]
-    maps = []
-    for place in range(4):
-        moved = [0]
-        for bit in range(8):
-            moved += [value ^ basis[8 * place + bit] for value in moved]
-        maps.append(tuple(bytes(value >> 8 * out & 255 for value in moved) for out in range(4)))
-    return maps
+    step, kept = 65 * _UNIT, 209 * _UNIT
+    # Zeros before the data change nothing once the register is 0.
+    head = (int.from_bytes(data[:4], "little") ^ register).to_bytes(4, "little")
+    data = b"".join((bytes((kept - len(data)) % step), head, data[4:]))
+    bits, first = 8 * _UNIT, (1 << 8 * step) - 1
+    carry = 0
+    for start in range(0, len(data) - kept, step):
+        units = int.from_bytes(data[start : start + step], "little") ^ carry & first
+        spread = (((units << 14 * bits ^ units) << 25 * bits ^ units) << 15 * bits ^ units) << 90 * bits ^ units
+        carry = carry >> 8 * step ^ spread
+    return 0, (int.from_bytes(data[-kept:], "little") ^ carry).to_bytes(kept, "little")
