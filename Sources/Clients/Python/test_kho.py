@@ -380,7 +380,7 @@ class Checksums(unittest.TestCase):
         seed = int.from_bytes(os.urandom(4), "big")
         print("seed", seed)
         chance = random.Random(seed)
-        for length in (0, 1, 2, 3, 4095, 4096, 4097, 5119, 5120, *(chance.randrange(4096, 20_000) for _ in range(8))):
+        for length in (0, 1, 2, 3, 1024, 1025, 1095, 1096, 1097, *(chance.randrange(1024, 20_000) for _ in range(8))):
             data = chance.randbytes(length)
             register = 0xFFFFFFFF
             for byte in data:
