@@ -118,6 +118,9 @@ struct LongCommand {
     private static let states = "the states of a debug build take minutes"
 
     private static let measuring: [LongCommand] = [
+        .read("Cluster/build kho khod kho-http kho-calls", since: release),
+        .read("Bench/Ways/measure", since: peers),
+        .read("Bench/Ways/measure --only lookup --ways Python psycopg", since: peers),
         .read("Bench/compare --quick", since: peers),
         .read("Bench/compare", since: peers),
         .read("Bench/compare --only province", since: peers),
