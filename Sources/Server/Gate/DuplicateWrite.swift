@@ -59,7 +59,7 @@ package struct DuplicateWrite {
             // Only the first attempt had the values, and its node may have stopped before it knew the outcome.
             line.selection = [.init("retry", "with other operations")]
         }
-        if line.purpose.isEmpty { line.purpose = purposes.joined(separator: "; ") }
+        line.assume(purposes: purposes)
         return line
     }
 }

@@ -69,7 +69,7 @@ final class LoggedPlan {
         (line.gateway, line.dataset, line.operation) = (key.gateway, plan.usageKey.dataset, key.operation.name)
         line.fields = names(of: key.fields)
         if case let .lookup(asked) = key.kind { line.askedFields = names(of: asked) }
-        line.purpose = rights.map(\.purpose).filter { !$0.isEmpty }.joined(separator: "; ")
+        line.assume(purposes: rights.map(\.purpose))
         line.isNotFound = key.kind == .notFound
         guard key.kind != .matched else { return Head(key: key, text: LineHead(of: line), unlimited: []) }
         line.right = rights.map { $0.account.map(DisclosureLine.right(ofAgreement:)) ?? DisclosureLine.ownerRight }

@@ -2,7 +2,8 @@ import Compression
 import Core
 import Glibc
 
-/// Compresses closed files and removes expired ones. Blocks. Killed at any point, it loses no line that is to be kept.
+/// Compresses and summarises closed files, and removes expired ones. Blocks. Killed at any point, it loses no line that
+/// is to be kept.
 struct ClosedFiles {
     let options: DisclosureLog.Options
     var isCancelled: () -> Bool = { false }
@@ -16,6 +17,8 @@ struct ClosedFiles {
         options.folder + "/" + LogFile(log: file.log, number: file.number, isCompressed: compressed).name
     }
 
+    private func summaryPath(_ file: LogFile) -> String { options.folder + "/" + FileSummary.name(of: file) }
+
     /// Removes the oldest files of each log whose marks the cluster took before a day, and returns the others.
     func remove(_ files: [LogFile], before day: LocalDay, marks: KeptMark.Source) throws(DiskError) -> [LogFile] {
         var kept: [LogFile] = []
@@ -24,6 +27,7 @@ struct ClosedFiles {
             while let file = rest.first, hasExpired(file, keptFrom: day, marks: marks) {
                 // A copy that was put back may have brought one.
                 try disk.remove(LineJournal.path(of: path(file, compressed: false)))
+                try disk.remove(summaryPath(file))
                 try disk.remove(path(file, compressed: true))
                 try disk.remove(path(file, compressed: false))
                 // One by one, so that a power cut leaves no gap.
@@ -97,30 +101,73 @@ struct ClosedFiles {
             // Not in place: a copy may be a hard link of it, or still be written into it.
             try disk.remove(compressed)
             let out = try disk.makePrivateFile(compressed)
-            if try deflate(lines, into: out) > Self.pieceBytes {
+            var summary = SummaryBuilder()
+            let end = try deflate(lines, into: out, &summary)
+            if end.inFile > Self.pieceBytes {
                 // The log's own syncs would wait for all of it at once.
                 try out.writeOut { isCancelled() ? .great : .some }
             }
             try out.syncData()
             try folder.sync()
+            summary.finish(at: end, seal: try FileSummary.seal(of: out))
+            save(summary, of: file)
         } catch {
             try? disk.remove(compressed)
             throw error
         }
     }
 
-    /// Returns the bytes written.
-    private func deflate(_ lines: LogFileReader, into out: any OpenFile) throws(DiskError) -> Int {
-        var stream = GzipDeflater(level: Self.level)
-        var (input, hasMore, written): ([UInt8], Bool, Int) = ([], true, 0)
+    /// Writes one member of gzip for each block of lines, and returns their end.
+    private func deflate(_ lines: LogFileReader, into out: any OpenFile, _ summary: inout SummaryBuilder)
+        throws(DiskError) -> LogFileReader.Start
+    {
+        let blockBytes = UInt64(options.blockBytes())
+        var end = LogFileReader.Start()
+        // It has the first line of a block already, so that no block is empty.
+        var input: [UInt8] = []
+        var hasMore = true
         while hasMore {
-            guard !isCancelled() else { throw DiskError("write", out.path, ECANCELED) }
-            input.removeAll(keepingCapacity: true)
-            while hasMore, input.count < Self.pieceBytes { hasMore = try lines.next { input += $0 } != nil }
-            let piece = stream.write(input, isLast: !hasMore)
-            try out.write(piece, at: written)
-            written += piece.count
+            var stream = GzipDeflater(level: Self.level)
+            let block = end
+            var next: [UInt8]?
+            if !input.isEmpty { input.withUnsafeBytes { summary.add($0, inBlockAt: block) } }
+            while hasMore, next == nil {
+                guard !isCancelled() else { throw DiskError("write", out.path, ECANCELED) }
+                while hasMore, next == nil, input.count < Self.pieceBytes {
+                    let isFull = lines.offset - block.inLines >= blockBytes
+                    hasMore =
+                        try lines.next { line in
+                            if isFull { return next = Array(line) }
+                            summary.add(line, inBlockAt: block)
+                            input += line
+                        } != nil
+                }
+                let piece = stream.write(input, isLast: !hasMore || next != nil)
+                try out.write(piece, at: end.inFile)
+                end = LogFileReader.Start(inFile: end.inFile + piece.count, inLines: end.inLines + UInt64(input.count))
+                input.removeAll(keepingCapacity: true)
+            }
+            input += next ?? []
         }
-        return written
+        return end
+    }
+
+    /// Makes the summary of a compressed file, if that can be done.
+    func summarise(_ file: LogFile) {
+        guard let made = try? SummaryBuilder(reading: file, in: options.folder, on: disk, isCancelled: isCancelled)
+        else { return }
+        save(made, of: file)
+    }
+
+    /// A summary only saves time, so it takes no space that lines need, and its failure is none.
+    private func save(_ summary: SummaryBuilder, of file: LogFile) {
+        let bytes = FileSummary.encoded(summary.contents, stripes: summary.stripes, summary.sums)
+        do throws(DiskError) {
+            try disk.remove(summaryPath(file))
+            guard try disk.openFolder(options.folder).freeBytes() > options.freeBytesMin + bytes.count else { return }
+            let out = try disk.makePrivateFile(summaryPath(file))
+            try out.write(bytes, at: 0)
+            if bytes.count > Self.pieceBytes { try out.writeOut { isCancelled() ? .great : .some } }
+        } catch { try? disk.remove(summaryPath(file)) }
     }
 }

@@ -29,6 +29,7 @@ extension DisclosureLine {
         askedFields = list("askedFields").compactMap { $0 }
         signed = list("signed").compactMap { $0 }
         selection = object["selection"]?.members?.map { Criterion($0.name, $0.value.string ?? "") } ?? []
+        isUnstated = object["unstated"] != nil
         isNotFound = object["notFound"] != nil
         keys = TextList(list(isNotFound ? "notFound" : "keys"))
         persons = TextList(list("persons"))

@@ -5,11 +5,11 @@ package struct DisclosureLine: Equatable, Sendable {
     package enum Event: String, Sendable, CaseIterable {
         /// Personal data of these records was shown.
         case read
-        /// A scan or a count selected records by personal data.
+        /// A scan or a count selected records by personal data, or a MATCH asked about a record.
         case asked
         /// An administrator had the access to a record explained.
         case explained
-        /// An administrator searched the log.
+        /// An administrator or a steward searched the log.
         case searched
         /// All reads of a principal in a dataset, in at most ten minutes.
         case counts
@@ -44,7 +44,7 @@ package struct DisclosureLine: Equatable, Sendable {
     /// In a `counts` line, the agency that owns the dataset.
     package var owner = ""
     package var dataset = ""
-    /// `GET`, `MULTIGET`, `SCAN` or `COUNT`.
+    /// `GET`, `MULTIGET`, `SCAN`, `COUNT`, `WATCH`, `MATCH`, or that of a write.
     package var operation = ""
     /// Codes of agreements, or `owner`. An agreement that has the code `owner` is `agreement/owner`. One with a group
     /// is followed by `@` and the member.
@@ -54,6 +54,8 @@ package struct DisclosureLine: Equatable, Sendable {
     /// Makes a `read` line that of a *lookup*, which stands for an `asked` line with these fields too. See `parts`.
     package var askedFields: [String] = []
     package var purpose = ""
+    /// The request stated no purpose, so `purpose` is that of its agreements.
+    package internal(set) var isUnstated: Bool = false
     package var caseNumber = ""
     package var endUser = ""
     /// Which of `purpose`, `case` and `endUser` come from a signed token.
@@ -80,7 +82,16 @@ package struct DisclosureLine: Equatable, Sendable {
     package static let ownerRight = "owner"
     /// The parts of a selection that have the count of a batch's unchanged operations, and the number of a load.
     package static let unchangedCriterion: String = "unchanged", loadCriterion: String = "load"
+    /// The part of a selection that has the answer to a MATCH: `yes` or `no`.
+    package static let answerCriterion: String = "answer"
     private static let agreementNamedOwner = "agreement/owner"
+
+    /// Takes the purposes of its agreements, unless it has one.
+    package mutating func assume(purposes: [String]) {
+        guard purpose.isEmpty else { return }
+        purpose = purposes.filter { !$0.isEmpty }.joined(separator: "; ")
+        isUnstated = !purpose.isEmpty
+    }
 
     /// What `right` says of an agreement.
     package static func right(ofAgreement code: String) -> String { code == ownerRight ? agreementNamedOwner : code }

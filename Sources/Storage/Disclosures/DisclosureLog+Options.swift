@@ -15,6 +15,8 @@ extension DisclosureLog {
         /// A file stays for so many days after its own.
         package var keepDays = 400
         package var fileBytesMax = Limits.disclosureFileBytes
+        /// The bytes of lines in one member of a compressed file.
+        package var blockBytes: @Sendable () -> Int = { Limits.disclosureBlockBytes }
         package var markSumsMax = Limits.disclosureMarkSums
         /// The size of a `LineJournal`. A file gets it, or another try, after each so many batches.
         package var journalBytes: Int = Limits.disclosureJournalBytes, batchesBeforeJournal: Int = 100

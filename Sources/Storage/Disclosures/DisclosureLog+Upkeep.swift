@@ -110,8 +110,8 @@ extension DisclosureLog {
         LocalDay(rawValue: Int32(clamping: Int(today.rawValue) - options.keepDays))
     }
 
-    /// Removes the files that have expired, and compresses the other closed ones. Only lists the folder until its files
-    /// or the day change. Throws the first error, after it has tried every file.
+    /// Removes the files that have expired, and compresses and summarises the other closed ones. Only lists the folder
+    /// until its files or the day change. Throws the first error, after it has tried every file.
     ///
     /// - Parameters:
     ///   - today: by a clock that is not ahead.
@@ -136,6 +136,11 @@ extension DisclosureLog {
             }
             if closed.isCancelled() { return }
             if let failure { throw failure }
+            let (began, present) = (MonotonicTime.now(), Set(names))
+            for file in kept.reversed() where file.isCompressed && !present.contains(FileSummary.name(of: file)) {
+                guard MonotonicTime.now().milliseconds(since: began) < Limits.summaryRoundMilliseconds else { return }
+                closed.summarise(file)
+            }
             tidied = (names, open, today)
         }
     }

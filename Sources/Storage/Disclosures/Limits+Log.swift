@@ -19,3 +19,15 @@ extension Limits {
     /// Milliseconds after which a jump that the only voter's clock shares is taken for a correction.
     static let disclosureClockHoldMilliseconds: Int64 = 3_600_000
 }
+
+/// The summaries of closed files.
+extension Limits {
+    /// Bytes of lines that are compressed together, and that a search reads for one of them: about 2 ms.
+    package static let disclosureBlockBytes: Int = 1 << 20
+    /// Milliseconds in which `tidy` begins further summaries, before it looks for files to compress again.
+    static let summaryRoundMilliseconds: Double = 4_000
+    /// Rows of the sums that one question about readers may have, some 200 bytes each.
+    package static let readerRows: Int = 2_000_000
+    /// Bytes of such sums that are inflated.
+    static let readerSumsBytes: Int = 512 << 20
+}

@@ -107,7 +107,7 @@ package struct LineBatch: Sendable {
     @discardableResult
     package mutating func add(_ line: DisclosureLine) -> Int {
         let number: Int = add(
-            LineHead(of: line), id: line.id, index: line.index, purpose: line.purpose, caseNumber: line.caseNumber,
+            LineHead(of: line), id: line.id, index: line.index, purpose: "", caseNumber: line.caseNumber,
             endUser: line.endUser, signed: line.signed)
         for part in line.selection { addCriterion(part.name, part.value) }
         if let day = line.day {

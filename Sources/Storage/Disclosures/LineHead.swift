@@ -7,7 +7,7 @@ package final class LineHead: Sendable {
     let isLookup: Bool
     /// The members from `principal` to `askedFields`.
     let members: [UInt8]
-    /// The member `purpose` of a line that states none itself.
+    /// The members `purpose` and `unstated` of a line that states none itself.
     let purpose: [UInt8]
     /// The codes of the agreements that its lines are charged to.
     let agreements: [String]
@@ -26,6 +26,7 @@ package final class LineHead: Sendable {
         members.appendMember("fields", line.fields)
         members.appendMember("askedFields", line.askedFields)
         purpose.appendMember("purpose", line.purpose)
+        if line.isUnstated { purpose.append(json: #","unstated":true"#) }
         (event, isNotFound, self.members, self.purpose) = (line.event, line.isNotFound, members, purpose)
         (isLookup, agreements, usage) = (line.isLookup, line.agreements, line.usage)
     }

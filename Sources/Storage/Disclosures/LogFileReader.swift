@@ -5,6 +5,16 @@ import Glibc
 /// Reads the lines of one file of a log, plain or compressed, in memory that does not depend on the file's size.
 /// Owned by one thread; blocks for the disk.
 package final class LogFileReader {
+    /// Where reading can begin: at a line of a plain file, or at a member of a compressed one that begins with a line.
+    struct Start: Equatable {
+        var inFile: Int = 0
+        var inLines: UInt64 = 0
+    }
+
+    /// The last such member that was begun.
+    private(set) var member: Start = Start()
+    /// The end of the file, once `next` has returned nil.
+    var end: Start { Start(inFile: fileOffset, inLines: offset) }
     /// Bytes of the whole lines that `next` has returned.
     package private(set) var offset: UInt64 = 0
     /// Bytes after the last line feed, once `next` has returned nil: a torn line, or one that is being written.
@@ -62,6 +72,22 @@ package final class LogFileReader {
         }
     }
 
+    /// Goes on from there.
+    func seek(to place: Start) {
+        member = place
+        fileOffset = place.inFile
+        offset = place.inLines
+        compressed = []
+        isMemberComplete = true
+        buffer.removeAll(keepingCapacity: true)
+        start = 0
+    }
+
+    /// Which file it reads; nil for a compressed one.
+    func plainIdentity() throws(DiskError) -> FileStamp.Identity? {
+        stream == nil ? try FileStamp(of: file).identity : nil
+    }
+
     private var damage: DiskError { DiskError("read", file.path, EBADMSG) }
 
     /// Returns the file's next bytes; none at its end.
@@ -85,6 +111,7 @@ package final class LogFileReader {
         if isMemberComplete {
             guard !compressed.isEmpty else { return false }
             stream?.reset()
+            if restBytes == 0 { member = Start(inFile: fileOffset - compressed.count, inLines: offset) }
         }
         var piece: [UInt8] = []
         let outcome: ZlibStream.Outcome? = stream?.step(&compressed, appendingTo: &piece, bytesMax: Self.pieceBytes)

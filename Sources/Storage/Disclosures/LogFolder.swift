@@ -6,7 +6,9 @@ package struct LogFolder: Sendable {
     package let path: String
     /// The files, by log and number, each once.
     package private(set) var files: [LogFile]
-    private let disk: any Disk
+    let disk: any Disk
+    /// Only a node trusts the summaries, which it has made and verifies. A copy is read through.
+    package var usesSummaries: Bool = false
 
     /// A folder that does not exist is empty: a node makes it for its first line.
     package init(_ path: String, on disk: any Disk = SystemDisk.shared) throws(DiskError) {
@@ -43,6 +45,12 @@ package struct LogFolder: Sendable {
         [file.name, file.name + ".gz"].contains { (try? disk.exists(path + "/" + $0)) == true }
     }
 
+    /// The summary by which a file can be read in part.
+    func summary(of file: LogFile) -> FileSummary? {
+        guard usesSummaries, let summary = FileSummary(of: file, in: path, on: disk) else { return nil }
+        return summary.contents.isRegular ? summary : nil
+    }
+
     func lines(of file: LogFile) throws(DiskError) -> FileLines {
         let reader = try LogFileReader(file, in: path, on: disk)
         let compressed = LogFile(log: file.log, number: file.number, isCompressed: true)
@@ -64,6 +72,12 @@ final class FileLines {
 
     var offset: UInt64 { reader.offset }
     var restBytes: Int { reader.restBytes }
+
+    /// As `LogFileReader.seek`, for a file that has one form.
+    func seek(to place: LogFileReader.Start) { reader.seek(to: place) }
+
+    /// Which file it reads; nil unless that is only plain.
+    func plainIdentity() throws(DiskError) -> FileStamp.Identity? { twin == nil ? try reader.plainIdentity() : nil }
 
     /// Calls with the next line, like `LogFileReader.next`.
     func next<T>(_ body: (UnsafeRawBufferPointer) -> T) throws(DiskError) -> T? {

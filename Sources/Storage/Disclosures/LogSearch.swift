@@ -2,7 +2,7 @@ import Core
 import Glibc
 import Records
 
-/// Reads the files of a folder through, and finds the lines of a query.
+/// Finds the lines of a query in the files of a folder. Of a file with a summary it reads only the blocks that may match.
 package final class LogSearch: LogWalk {
     private let folder: LogFolder
     private let matcher: LineMatcher
@@ -19,7 +19,12 @@ package final class LogSearch: LogWalk {
     private var candidate: (rows: [Document], id: UInt64, time: Int64, bytes: Int, files: [LogFile])?
     /// The number of the person whose record a read has shown, if that is known although the line does not name it.
     package var person: (_ key: String, _ line: DisclosureLine) -> String? = { _, _ in nil }
+    /// Whether `person` can know any person of a dataset.
+    package var namesPersons: (_ dataset: String) -> Bool = { _ in true }
+    /// The lines that were looked at.
+    package private(set) var linesRead: Int = 0
     private let isForPerson: Bool
+    private let dataset: String?
     private var hasUnnamedReads: Bool = false
 
     private struct OpenLines {
@@ -28,6 +33,13 @@ package final class LogSearch: LogWalk {
         var count = 0
         var unreadable = 0
         var firstUnreadable = 0
+        /// Nil without a summary.
+        var contents: FileSummary.Contents?
+        /// By block, whether it has the query's terms.
+        var mayMatch: [Bool] = []
+        /// The blocks after the one that is being read, and the end of that.
+        var blocks: Range<Int> = 0..<0
+        var blockEnd: UInt64 = 0
     }
 
     /// - Parameters:
@@ -44,31 +56,8 @@ package final class LogSearch: LogWalk {
         (self.folder, self.began, self.marked, self.copied) = (folder, began, marked ?? [:], copied)
         (matcher, days, waiting) = (LineMatcher(query, showsAll: showsAll), query.days, folder.files[...])
         isForPerson = query.person != nil
-        var missing: [LogFile] = []
-        if let marked {
-            let (logs, present) = (folder.logs, Set(folder.files.map(\.plain)))
-            missing = marked.keys.filter { logs.contains($0.log) && !present.contains($0) }
-        } else {
-            for (a, b) in zip(folder.files, folder.files.dropFirst()) where a.log == b.log && b.number - a.number > 1 {
-                missing.append(LogFile(log: a.log, number: a.number + 1))
-            }
-        }
-        for log in folder.logs {
-            guard let first = folder.files.first(where: { $0.log == log }), first.number > 1 else { continue }
-            func isEarlier(_ file: LogFile) -> Bool { file.log == log && file.number < first.number }
-            guard marked == nil || missing.contains(where: isEarlier) else { continue }
-            guard var day = folder.files.lazy.filter({ $0.log == log }).compactMap(folder.day).first else {
-                if marked == nil { missing.append(LogFile(log: log, number: first.number - 1)) }
-                continue
-            }
-            // Without marks nothing says that no missing file is of the same day.
-            if marked == nil || day <= days.lowerBound { day = LocalDay(rawValue: day.rawValue + 1) }
-            guard days.lowerBound < day else { continue }
-            missing.removeAll(where: isEarlier)
-            let since = CalendarDate(day: day.rawValue).text
-            found.gaps.append("the files before \(first.name) are missing: if they have expired, add --since \(since)")
-        }
-        found.gaps += missing.map(\.name).sorted().map { "the file \($0) is missing" }
+        dataset = query.dataset
+        found.gaps = folder.missingFiles(on: days, marked: marked)
         guard let day = keptFrom.map({ CalendarDate(day: $0.rawValue).text }) else { return }
         found.gaps.append("the log is kept from \(day) on: add --since \(day), or search an older copy with --files")
     }
@@ -104,16 +93,25 @@ package final class LogSearch: LogWalk {
         if let known = open.take() {
             current = known
         } else {
-            guard try isInPeriod(file) else { return }
+            guard try folder.mayHaveLines(of: days, in: file) else { return }
             current = OpenLines(file: file, lines: try folder.lines(of: file))
+            if let summary = folder.summary(of: file), let mayMatch = matcher.blocks(in: summary) {
+                current.contents = summary.contents
+                current.mayMatch = mayMatch
+                current.blocks = mayMatch.indices
+            }
         }
         for _ in 0..<256 where !isFull && candidate == nil {
+            if current.lines.offset >= current.blockEnd, let contents = current.contents, !skip(in: &current, contents) {
+                return close(current)
+            }
             // Later lines are newer than this search, and it is not known whether they were dropped.
             let isPast = current.lines.offset >= dropped.ends[file] ?? .max
             guard let isReadable = try current.lines.next({ isPast || take($0, of: file) }) else {
                 return close(current)
             }
             current.count += 1
+            linesRead += 1
             guard !isReadable else { continue }
             if current.unreadable == 0 { current.firstUnreadable = current.count }
             current.unreadable += 1
@@ -121,24 +119,35 @@ package final class LogSearch: LogWalk {
         open = current
     }
 
-    /// A file has the lines of one day. The days beside the period are read too, in case a clock was set.
-    private func isInPeriod(_ file: LogFile) throws(DiskError) -> Bool {
-        let first = try folder.lines(of: file).next { DisclosureLine(parsing: [UInt8]($0)) }
-        guard let time = first??.time else { return true }
-        let day = Int64(LocalDay(at: time).rawValue)
-        return day + 1 >= Int64(days.lowerBound.rawValue) && day - 1 <= Int64(days.upperBound.rawValue)
+    /// Goes to the next block that may have a line to be found. Returns false, and goes to the end, without one.
+    private func skip(in current: inout OpenLines, _ contents: FileSummary.Contents) -> Bool {
+        while let index = current.blocks.popFirst() {
+            guard current.mayMatch[index] || contents.blocks[index].unnamed.contains(where: needsUnnamedReads) else {
+                continue
+            }
+            current.lines.seek(to: contents.blocks[index].start)
+            current.blockEnd = (contents.blocks.dropFirst(index + 1).first?.start ?? contents.end).inLines
+            return true
+        }
+        current.lines.seek(to: contents.end)
+        return false
     }
 
-    private static let opening = Array(#"{"time":""#.utf8)
+    /// Whether a read of the dataset that names no person can still change the result.
+    private func needsUnnamedReads(of dataset: String) -> Bool {
+        isForPerson && (self.dataset ?? dataset) == dataset && (!hasUnnamedReads || namesPersons(dataset))
+    }
 
     /// False for bytes that are no line of the log.
     private func take(_ bytes: UnsafeRawBufferPointer, of file: LogFile) -> Bool {
-        guard let base = bytes.baseAddress, bytes.count > Self.opening.count,
-            memcmp(base, Self.opening, Self.opening.count) == 0, bytes[bytes.count - 2] == UInt8(ascii: "}"),
-            memchr(base, 0, bytes.count) == nil
-        else { return false }
+        guard RawLine.isFramed(bytes) else { return false }
         let mayBeUnnamed: Bool = isForPerson && matcher.mayBeUnnamedRead(bytes)
-        guard mayBeUnnamed || matcher.mayMatch(bytes) else { return true }
+        if !matcher.mayMatch(bytes) {
+            guard mayBeUnnamed else { return true }
+            if let raw = RawLine(bytes), !needsUnnamedReads(of: String(decoding: raw.dataset, as: UTF8.self)) {
+                return true
+            }
+        }
         guard let line = DisclosureLine(parsing: [UInt8](bytes)) else { return false }
         guard !copied.logs.contains(file.log) || line.node == copied.node else { return true }
         guard line.event != .searched || line.time < began else { return true }

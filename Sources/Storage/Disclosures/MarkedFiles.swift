@@ -1,9 +1,12 @@
 import Core
+import Glibc
 
-/// The files that a node must have by the cluster's marks. Reads each mark once, and no line.
+/// The files that a node must have by the cluster's marks. Reads each mark once, and lines only for a missing summary.
 struct MarkedFiles {
     /// By log, the last mark of each file, ascending.
     private var lastMarks: [UInt64: [KeptMark]] = [:]
+    /// The bytes of lines in the compressed files that were measured.
+    private var lengths: [LogFile: (stamp: FileStamp, bytes: UInt64)] = [:]
 
     /// The unexpired files of a log that are absent or shorter than their marks, by their plain names. Blocks.
     mutating func missing(
@@ -19,19 +22,32 @@ struct MarkedFiles {
         lastMarks[log] = known
         var missing: [LogFile] = []
         for kept in known where !kept.hasExpired(keptFrom: keptFrom) {
-            if try !Self.isPresent(kept, options) { missing.append(kept.file) }
+            if try !isPresent(kept, options) { missing.append(kept.file) }
         }
         return missing
     }
 
-    private static func isPresent(_ kept: KeptMark, _ options: DisclosureLog.Options) throws(DiskError) -> Bool {
+    private mutating func isPresent(_ kept: KeptMark, _ options: DisclosureLog.Options) throws(DiskError) -> Bool {
         let (path, bytes): (String, UInt64) = (options.folder + "/" + kept.file.name, kept.mark.position.bytes)
         // The plain form first, since compression removes it last.
         if let plain = try options.disk.stamp(of: path), plain.bytes >= bytes { return true }
         if let lines = try JournalLines.of(path, on: options.disk), lines.end >= bytes { return true }
-        guard let size = try options.disk.stamp(of: path + ".gz")?.bytes, size >= 4 else { return false }
-        // ISIZE of RFC 1952: the uncompressed size, little-endian.
-        let trailer: [UInt8] = try options.disk.open(path + ".gz", .read).read(4, at: size - 4)
-        return trailer.reversed().reduce(UInt64(0)) { $0 << 8 | UInt64($1) } >= bytes
+        guard let stamp = try options.disk.stamp(of: path + ".gz"), stamp.bytes >= 4 else { return false }
+        if let known = lengths[kept.file], known.stamp == stamp { return known.bytes >= bytes }
+        // ISIZE of RFC 1952: the uncompressed size of the last member, little-endian.
+        let trailer: [UInt8] = try options.disk.open(path + ".gz", .read).read(4, at: stamp.bytes - 4)
+        var length = trailer.reversed().reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
+        let file = kept.file.compressed
+        if length < bytes, let summary = FileSummary(of: file, in: options.folder, on: options.disk) {
+            length = summary.contents.end.inLines
+        } else if length < bytes {
+            let lines = try LogFileReader(file, in: options.folder, on: options.disk)
+            do throws(DiskError) { while try lines.next({ _ in true }) != nil {} } catch {
+                guard error.errno == EBADMSG else { throw error }
+            }
+            length = lines.offset
+        }
+        lengths[kept.file] = (stamp, length)
+        return length >= bytes
     }
 }
