@@ -234,7 +234,7 @@ let product: [Target] = [
 
     // Model: records, the catalogue and rights.
     module("Sources/Model/Tokens", uses: ["Catalogue", "Records", "Cryptography", "JSON", "Core"]),
-    module("Sources/Model/Access", uses: ["Catalogue", "Records", "Core"]),
+    module("Sources/Model/Access", uses: ["Catalogue", "Records", "Cryptography", "Core"]),
     module("Sources/Model/Catalogue", uses: ["Records", "Core"]),
     module("Sources/Model/Records", uses: ["Core"]),
 

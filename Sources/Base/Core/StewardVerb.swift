@@ -26,7 +26,7 @@ package enum StewardVerb: String, CaseIterable, Sendable {
     /// A member of a request. The raw value is its name in the document.
     package enum Member: String, Sendable {
         case code, dataset, consumer, consumerAgency, actions, fields, purpose, from, until, recordsADay
-        case reference, reason, urgent, cancel, seen, also, consumerGroup, members, lift
+        case reference, reason, urgent, cancel, seen, also, consumerGroup, members, lift, caseRequired
         case condition = "where"
     }
 
@@ -62,15 +62,18 @@ package enum StewardVerb: String, CaseIterable, Sendable {
 
     private func loggedMembers(at level: Level) -> [Member] {
         let members: [Member] = level.knowsGroups ? [.members] : []
+        let rule: [Member] = level >= .eight ? [.caseRequired] : []
         return switch self {
         case .propose:
             [
                 .dataset, .consumer, .consumerAgency, .actions, .fields, .condition, .purpose, .from, .until,
                 .recordsADay, .reference,
-            ]
-        case .offer: [.consumerGroup, .actions, .fields, .condition, .purpose, .from, .until, .recordsADay, .reference]
+            ] + rule
+        case .offer:
+            [.consumerGroup, .actions, .fields, .condition, .purpose, .from, .until, .recordsADay, .reference] + rule
         case .approve:
             [.fields, .condition, .until, .recordsADay, .reason] + (level.guardsDecisions ? [.actions] : []) + members
+                + rule
         case .suspend, .revoke: [.reason] + members
         case .extend: [.until, .reason, .also]
         case .pauseAgreement, .pauseDataset: [.from, .until, .reason, .urgent, .cancel]

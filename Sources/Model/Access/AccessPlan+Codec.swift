@@ -11,7 +11,7 @@ extension AccessPlan {
         var out = ByteWriter()
         for grant in grants where grant.source == .owner || !isOwner {
             out.write(grant.source == .owner)
-            out.write(grant.actions.rawValue)
+            out.write(grant.actions.byte)
             out.write(UInt16(grant.fields.count))
             for field in grant.fields.fields { out.write(field.rawValue) }
             out.write32(grant.condition?.encoded() ?? [])
@@ -24,7 +24,7 @@ extension AccessPlan {
             var grants: [Grant] = []
             while !reader.isAtEnd {
                 let source: Source = try reader.readBool() ? .owner : .agreement(code: "")
-                let actions = Actions(rawValue: try reader.readUInt8())
+                let actions = Actions(byte: try reader.readUInt8())
                 var fields: [FieldID] = []
                 for _ in 0..<(try reader.readCount16(minimumSize: 2)) {
                     fields.append(FieldID(try reader.readUInt16()))

@@ -2,7 +2,7 @@ import Catalogue
 import Core
 import Records
 
-/// Whether a read needs the agreements that have a daily limit.
+/// Whether a read needs the agreements that have a daily limit, or that require a case number.
 extension AccessPlan {
     /// Whether the grants without a limit allow the action.
     package func allowsWithoutLimit(_ action: Actions) -> Bool {
@@ -33,6 +33,15 @@ extension AccessPlan {
             later.replaces(limited, action, asked.intersection(personal.fields), andKeys: personal.hasKeys) { grant in
                 grant.recordsADay.map { $0 > highest } ?? true
             }
+        }
+    }
+
+    /// Whether only grants that require a case number show some personal data among these fields. It looks at no record.
+    package func requiresCase(_ action: Actions, asked: FieldMask) -> Bool {
+        guard let personal, personal.mayRequireCase else { return false }
+        let strict = grants.filter { $0.isCaseRequired && $0.actions.contains(action) }
+        return !replaces(strict, action, asked.intersection(personal.fields), andKeys: personal.hasKeys) {
+            !$0.isCaseRequired
         }
     }
 

@@ -64,10 +64,10 @@ extension AccessPlan {
 }
 
 extension AccessPlan.Grant {
-    /// What it shows. `probe` and `add` show no record, so no page token or position depends on them.
+    /// What it shows. `probe`, `add` and `match` show no record, so no page token or position depends on them.
     fileprivate var encoded: [UInt8] {
         var out = ByteWriter(capacity: 64)
-        out.write(actions.subtracting([.probe, .add]).rawValue)
+        out.write(actions.subtracting([.probe, .add]).byte)
         for field in fields.fields { out.write(field.rawValue) }
         out.write(UInt16(0))
         out.write32(condition?.encoded() ?? [])

@@ -83,7 +83,7 @@ extension AccessPlan {
         return old == nil && covers(given.union(required), for: .add, nil, new)
     }
 
-    private func covers(_ needed: FieldMask, for action: Actions, _ old: RecordView?, _ new: RecordView?) -> Bool {
+    func covers(_ needed: FieldMask, for action: Actions, _ old: RecordView?, _ new: RecordView?) -> Bool {
         var granted: FieldMask?
         for grant in grants where grant.actions.contains(action) {
             if let old, !holds(grant, for: old) { continue }

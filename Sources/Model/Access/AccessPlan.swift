@@ -10,7 +10,7 @@ package final class AccessPlan: Sendable {
     package struct Grant: Sendable {
         package let actions: Actions
         package let fields: FieldMask
-        /// With the principal's attributes in place; nil for every record.
+        /// With the principal's attributes and the families of codes in place; nil for every record.
         package let condition: Condition?
         /// Where it comes from, for explanations.
         package let source: Source
@@ -19,6 +19,8 @@ package final class AccessPlan: Sendable {
 
         /// `Agreement.account`; nil for the owner and for the dataset's class.
         package var account: String?
+        /// `Agreement.isCaseRequired`.
+        package var isCaseRequired: Bool = false
     }
 
     package enum Source: Sendable, Equatable {
@@ -97,6 +99,10 @@ package final class AccessPlan: Sendable {
     package let unique: UniqueRights
     /// What `fold()` means in its queries.
     package let folding: Folding
+    /// The retired codes of its fields.
+    package let successors: FieldSuccessors
+    /// The key of opaque versions; nil unless the plan hides something, and may read and write all fields of some record.
+    let versionKey: [UInt8]?
 
     /// Compiles a plan. Costs by the number of agreements between the two.
     ///
@@ -145,11 +151,12 @@ package final class AccessPlan: Sendable {
                 grants.append(Grant(actions: .read, fields: fields(ofClassOf: dataset), condition: nil, source: .datasetClass(dataset.sharing)))
             }
             let attributes = principal.attributes.map { (name: $0.name, value: $0.value) }
+            let successors = catalogue.successors(in: dataset)
             func grant(of agreement: Agreement) -> Grant {
                 Grant(
                     actions: agreement.actions(on: dataset), fields: agreement.fields.intersection(all),
-                    condition: agreement.condition?.substituting(attributes), source: .agreement(code: agreement.code),
-                    recordsADay: agreement.recordsADay, account: agreement.account)
+                    condition: agreement.condition?.substituting(attributes).counting(successors), source: .agreement(code: agreement.code),
+                    recordsADay: agreement.recordsADay, account: agreement.account, isCaseRequired: agreement.isCaseRequired)
             }
             for agreement in catalogue.agreements(of: principal, about: dataset.id) where agreement.state == .approved {
                 bound(agreement.from)
@@ -271,6 +278,10 @@ package final class AccessPlan: Sendable {
         let unique = UniqueRights(dataset, grants)
         self.unique = unique
         folding = catalogue.folding(of: dataset)
+        successors = catalogue.successors(in: dataset)
+        let gotten = grants.reduce(FieldMask.none) { $1.actions.contains(.get) ? $0.union($1.fields) : $0 }
+        let hasVersions = catalogue.level.answersQuestions && !hidesNothing && existing.isSubset(of: writable.intersection(gotten))
+        versionKey = hasVersions ? catalogue.tokenKey : nil
         hasReplacedIndex = dataset.indexes.contains(where: \.isReplaced)
         writableEverywhere = everywhere
         writableFreely = everywhere?.subtracting(unique.barred)

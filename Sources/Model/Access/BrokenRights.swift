@@ -30,7 +30,10 @@ package enum BrokenRights {
                 let before = old.agreement(after.id)
                 if !continues(before, as: after, dataset.schema.mask, at: time) { numbers.append(after.id.rawValue) }
             case .dataset:
-                guard let after = new.dataset(code: result.code), after.keepsChanges else { continue }
+                guard let after = new.dataset(code: result.code) else { continue }
+                numbers += new.agreements(regroupedBy: after, since: old)
+                    .filter { new.dataset($0.dataset)?.keepsChanges == true }.map(\.id.rawValue)
+                guard after.keepsChanges else { continue }
                 let before = old.dataset(after.id)
                 if !continues(before, as: after) { numbers.append(after.id.rawValue) }
                 guard let deleted = before?.schema.mask.subtracting(after.schema.mask), !deleted.isEmpty else {
@@ -70,8 +73,11 @@ package enum BrokenRights {
         // A pause breaks by the log's time, as a term does: `canContinue` asks the plan for it.
         same.keepStewardship(of: after)
         same.reference = after.reference
+        same.isCaseRequired = after.isCaseRequired
         if same.fields.intersection(existing) == after.fields.intersection(existing) { same.fields = after.fields }
-        if same.actions.union([.probe, .add]) == after.actions.union([.probe, .add]) { same.actions = after.actions }
+        if same.actions.symmetricDifference(after.actions).isSubset(of: [.probe, .add, .match]) {
+            same.actions = after.actions
+        }
         if same.until.map({ time < $0 }) ?? true { same.until = after.until }
         return same == after
     }

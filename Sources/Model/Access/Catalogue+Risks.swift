@@ -19,11 +19,13 @@ extension Catalogue {
     ) -> [String] {
         switch kind {
         case .dataset:
-            guard let after = dataset(code: code), let before = old.dataset(after.id), filled.contains(after.id)
-            else { return [] }
+            guard let after = dataset(code: code), let before = old.dataset(after.id) else { return [] }
+            let regrouped = agreements(regroupedBy: after, since: old).filter { $0.stands(at: time) }.map(\.code)
+            let merged = regrouped.isEmpty ? [] : ["successors change the records of agreements: \(regrouped.abridged())"]
+            guard filled.contains(after.id) else { return merged }
             let lost = before.schema.fields.filter { valued.contains($0.id) }
             return lost.map { "the values of the field \($0.name) are deleted" } + openings(from: before, to: after)
-                + endedIndexes(of: before, after) + old.newDeleters(from: before, to: after, at: time)
+                + endedIndexes(of: before, after) + old.newDeleters(from: before, to: after, at: time) + merged
         case .principal:
             return principal(path: code).map { gains(of: $0, since: old, at: time, filled: filled) } ?? []
         case .issuer:
@@ -35,12 +37,15 @@ extension Catalogue {
         }
     }
 
-    /// Throws if the dataset has lost a field by which an agreement selects its records: that would show none.
+    /// Throws if the dataset has lost a field by which an agreement selects its records: that would show none. A
+    /// question by `match` would need one value less.
     package func expectConditionFields(of code: String, since old: Catalogue, at time: LogTime) throws(CatalogueError) {
         guard let after = dataset(code: code), let before = old.dataset(after.id) else { return }
         for field in before.schema.fields where after.schema.field(field.id) == nil {
             let readers = agreements(about: after.id).filter {
-                $0.stands(at: time) && $0.condition?.fields.contains(field.id) == true
+                $0.stands(at: time)
+                    && ($0.condition?.fields.contains(field.id) == true
+                        || $0.actions.contains(.match) && $0.fields.contains(field.id))
             }
             guard !readers.isEmpty else { continue }
             throw CatalogueError(
@@ -133,7 +138,7 @@ extension Catalogue {
 
 extension Agreement {
     /// Whether it gives rights, or will again when a suspension or a pause ends or its term begins.
-    fileprivate func stands(at time: LogTime) -> Bool {
+    func stands(at time: LogTime) -> Bool {
         (state == .approved || state == .suspended) && term(at: time) != .past
     }
 }

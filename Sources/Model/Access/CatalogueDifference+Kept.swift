@@ -7,6 +7,7 @@ extension CatalogueDifference {
     private static let telling: [ObjectKind: [(name: String, usual: Document)]] = [
         .dataset: [
             ("keySensitivity", "public"), ("person", .null), ("changes", .null), ("indexes", .null), ("listed", .null),
+            ("successors", .null),
         ],
         .principal: [
             ("role", "consumer"), ("attributes", .object([])), ("identities", .object([])), ("active", true),
@@ -14,7 +15,8 @@ extension CatalogueDifference {
         ],
         .rules: [("publish", .null), ("unnamed", .null)],
         .agreement: [
-            ("where", .null), ("from", .null), ("until", .null), ("recordsADay", .null), ("state", "approved"),
+            ("where", .null), ("from", .null), ("until", .null), ("recordsADay", .null), ("caseRequired", .null),
+            ("state", "approved"),
         ],
         .issuer: [("maxLifetime", 3_600), ("endUser", .null), ("purpose", .null), ("case", .null), ("active", true)],
     ]

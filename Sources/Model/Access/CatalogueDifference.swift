@@ -69,7 +69,9 @@ package struct CatalogueDifference: Equatable, Sendable {
             switch kind {
             case .agency: if effect == .created { lines = [Line("+ agency")] } else { compare(old, new) }
             case .principal: comparePrincipal(old, new)
-            case .dataset: compareDataset(old, new)
+            case .dataset:
+                compareDataset(old, new)
+                compareSuccessors(old, new, time)
             case .agreement: compareAgreement(old, new, time)
             case .issuer: compareIssuer(old, new)
             case .revocation:
@@ -175,7 +177,7 @@ package struct CatalogueDifference: Equatable, Sendable {
         // To show a field is to show the keys of all records; those of a code list are shown without any.
         let opensKeys = AccessPlan.showsEverybody(after) && !AccessPlan.showsEverybody(before)
         let opens = opensKeys || before.schema.fields.contains { isOpened($0.id) }
-        compare(old, new, besides: ["fields", "person", "changes", "indexes"]) { member in
+        compare(old, new, besides: ["fields", "person", "changes", "indexes", "successors"]) { member in
             switch member {
             case "owner": .showsMore
             case "listed": after.listed ? .showsMore : .none
@@ -238,7 +240,8 @@ package struct CatalogueDifference: Equatable, Sendable {
                 switch member {
                 case "state": !wasInForce
                 case "actions": !before.actions.isSuperset(of: after.actions)
-                case "fields": !after.fields.isSubset(of: before.fields)
+                case "fields": !after.fields.isSubset(of: before.fields) || after.actions.contains(.match)
+                case "caseRequired": !after.isCaseRequired
                 case "where": after.condition != nil && before.condition != nil || after.condition == nil
                 case "from": (after.from ?? .zero) < (before.from ?? .zero)
                 case "until": after.until == nil || before.until.map { $0 < after.until ?? $0 } ?? false

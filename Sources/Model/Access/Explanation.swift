@@ -45,6 +45,10 @@ package enum Explanation {
                 let writers = plan.grants.filter { $0.fields.contains(field.id) && $0.actions.contains(.write) }
                 reasons = writers.map { source(of: $0, dataset, catalogue) + ", to write it alone" }
             }
+            if reasons.isEmpty {
+                let matching = plan.grants.filter { $0.fields.contains(field.id) && $0.actions.contains(.match) }
+                reasons = matching.map { source(of: $0, dataset, catalogue) + ", to match it alone" }
+            }
             if reasons.isEmpty, let pause = pause(of: plan, until: { $0.known.contains(field.id) }) { reasons = [pause] }
             let verdict =
                 shown ? "visible"

@@ -10,6 +10,7 @@ package struct MaskedRecord: ~Escapable {
     /// The fields that this record shows.
     package let mask: FieldMask
     let key: RawSpan
+    private let action: Actions
 
     /// Nil if the plan hides the record: hidden and absent are the same to the caller.
     @_lifetime(copy record, copy key, borrow plan)
@@ -19,6 +20,7 @@ package struct MaskedRecord: ~Escapable {
         self.plan = copy plan
         self.mask = mask
         self.key = key
+        self.action = action
     }
 
     private var hidesNothing: Bool { plan.hidesNothing }
@@ -39,6 +41,7 @@ package struct MaskedRecord: ~Escapable {
         // A field that may be written and not read is withheld: read as null, it would be written back so.
         record.writeMasked(
             into: &out, leaving: room, key: key, visible: plan.known, mask: mask.intersection(plan.visible),
-            requested: requested, hidesNothing: hidesNothing)
+            requested: requested, hidesNothing: hidesNothing,
+            version: plan.hasVersions && action == .get ? plan.version(of: record, key: key) ?? 0 : 0)
     }
 }

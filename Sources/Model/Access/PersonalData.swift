@@ -23,6 +23,8 @@ package final class PersonalData: Sendable {
     package let rights: [Right]
     /// Some right has `recordsADay`.
     package let isLimited: Bool
+    /// Some grant requires a case number.
+    package let mayRequireCase: Bool
 
     /// Nil if the grants show nothing personal.
     init?(_ dataset: Dataset, grants: [AccessPlan.Grant], visible: FieldMask, in catalogue: Catalogue) {
@@ -37,6 +39,7 @@ package final class PersonalData: Sendable {
             return Right(
                 account: grant.account, purpose: agreement.purpose, recordsADay: agreement.recordsADay, isClass: false)
         }
+        mayRequireCase = grants.contains(where: \.isCaseRequired)
         isLimited = rights.contains { $0.recordsADay != nil }
     }
 

@@ -7,6 +7,7 @@ import Records
 ///
 /// **A security boundary**, since it repeats a decision of `IndexPlanner` for other literals. The planner compares a
 /// literal only with other tests of its field, so neither the filter nor a row condition may have any.
+/// A code stands for its whole family, so a field with retired codes is not prepared either.
 package final class PreparedLookup {
     /// What a column of the index is bound to.
     package enum Binding {
@@ -41,6 +42,7 @@ package final class PreparedLookup {
     package init?(_ query: Query, text: String, path: IndexPath, through plan: AccessPlan, schema: Schema) {
         guard query.action == .scan, query.order == nil, let filter = query.filter,
             !plan.hasRowCondition(on: filter.fields), path.rangeCount <= Limits.lookupEntries,
+            !plan.successors.contains(where: { filter.fields.contains($0.field) }),
             let template = FilterTemplate(text, parsed: filter, schema: plan.schema)
         else { return nil }
         let bound: Int = path.index.columns.prefix(path.boundColumns).count(where: template.columns.contains)

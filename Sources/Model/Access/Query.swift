@@ -106,7 +106,7 @@ package struct Query: Sendable {
             return field
         }
         do throws(ConditionError) {
-            return try Condition.parse(filter: text, folding: plan.folding, resolve: field)
+            return try Condition.parse(filter: text, folding: plan.folding, resolve: field).counting(plan.successors)
         } catch {
             // Only this one of the parser's messages would repeat the request.
             throw Failure(position: error.position, message: isUnknownField ? unknownField : error.message)

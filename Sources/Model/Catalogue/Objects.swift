@@ -136,10 +136,11 @@ package struct Dataset: Equatable, Sendable {
     package indirect enum Told: Equatable, Sendable { case about(AboutDataset) }
     indirect enum Kept: Equatable, Sendable { case care(Care) }
 
-    /// What few datasets have. Only `listed` and `keyParts` are in the document.
+    /// What few datasets have. Only `listed`, `keyParts` and `successors` are in the document.
     struct Care: Equatable, Sendable {
         var listed = false
         var keyParts: [FieldID] = []
+        var successors: CodeSuccessors = CodeSuccessors()
         var reviewed: Stamp?
         var confirmed: Stamp?
         var pauses = Pauses()
@@ -185,8 +186,8 @@ package struct Dataset: Equatable, Sendable {
 
 /// What an agreement allows.
 @usableFromInline package struct Actions: OptionSet, Hashable, Sendable {
-    @usableFromInline package let rawValue: UInt8
-    @inlinable package init(rawValue: UInt8) { self.rawValue = rawValue }
+    @usableFromInline package let rawValue: UInt16
+    @inlinable package init(rawValue: UInt16) { self.rawValue = rawValue }
 
     /// As every set has it; asked of each record, so without a protocol's detours.
     @inlinable package func contains(_ other: Actions) -> Bool { rawValue & other.rawValue == other.rawValue }
@@ -201,6 +202,8 @@ package struct Dataset: Equatable, Sendable {
     package static let probe = Actions(rawValue: 64)
     /// With `write`: to add records that have no other fields, and so to learn whether their keys are taken.
     package static let add = Actions(rawValue: 128)
+    /// To ask whether a record has given values in all fields of the agreement. It shows nothing.
+    package static let match = Actions(rawValue: 256)
     package static let read: Actions = [.get, .scan, .count, .watch, .export]
     /// The actions by which a plan counts as seeing everything. They decide conditions of writes at released levels, so
     /// they never change: `watch` shows what `scan` shows, and `export` is reserved.
@@ -208,8 +211,13 @@ package struct Dataset: Equatable, Sendable {
 
     package static let names: [(String, Actions)] = [
         ("get", .get), ("scan", .scan), ("count", .count), ("watch", .watch), ("export", .export), ("write", .write),
-        ("add", .add), ("probe", .probe),
+        ("add", .add), ("probe", .probe), ("match", .match),
     ]
+
+    /// All but `match`, as formats with one byte have them.
+    package var byte: UInt8 { UInt8(truncatingIfNeeded: rawValue) }
+
+    package init(byte: UInt8) { rawValue = UInt16(byte) }
 }
 
 package enum AgreementState: String, Sendable, CaseIterable {
@@ -246,6 +254,8 @@ package struct Agreement: Equatable, Sendable {
     package var starBound: UInt16?
     /// Records with personal data that it shows in a day; nil for any number.
     package var recordsADay: UInt32?
+    /// Whether a request must name a case to be shown personal data by it, or to ask by `match`.
+    package var isCaseRequired: Bool = false
     /// The number of the letter or of the national portal's request.
     package var reference: String?
 

@@ -24,10 +24,10 @@ extension Condition {
 
     /// Refuses what exceeds `Limits.conditionDepth` or `Limits.conditionNodes`.
     package init(from reader: inout ByteReader, isSubstituted: Bool = false) throws(DecodingError) {
-        // Each comparison may have become a negated IN.
-        var nodes = isSubstituted ? -Limits.conditionNodes : 0
+        // Each comparison may have become a negated IN, or six nodes on four levels with the exceptions for retired codes.
+        var nodes = isSubstituted ? -5 * Limits.conditionNodes : 0
         root = try Self.decode(
-            &reader, depth: Limits.conditionTreeDepth + (isSubstituted ? 1 : 0), nodes: &nodes,
+            &reader, depth: Limits.conditionTreeDepth + (isSubstituted ? 3 : 0), nodes: &nodes,
             valuesMax: isSubstituted ? .max : Limits.conditionValues)
     }
 

@@ -111,6 +111,9 @@ public struct DatasetSummary: Equatable, Sendable {
     /// Whether that load is still being applied.
     public var isLoading: Bool = false
 
+    /// The retired codes of a code list that the principal sees whole.
+    package var successors: CodeSuccessors = CodeSuccessors()
+
     /// A summary without what is not known.
     public init(ownerName: String, figures: Figures? = nil, about: AboutDataset? = nil) {
         (self.ownerName, self.figures, self.about) = (ownerName, figures, about)
@@ -119,7 +122,7 @@ public struct DatasetSummary: Equatable, Sendable {
     // Layout: owner's name string16 · records u64, digest 16, last change i64, all 0 where they are not told · whether
     // they are u8 · whether the owner says more u8, and then what `AboutDataset` writes · changes bool · count u8,
     // order string16 … · person string16, source string16, both empty for none · pause: from i64, until i64, reason
-    // string16, begun bool; it ends at 0 if there is none · with `Feature.loads`: loaded at i64, loading bool. Parts that say nothing are left out from the end. Without figures, the last change is the
+    // string16, begun bool; it ends at 0 if there is none · with `Feature.loads`: loaded at i64 or 0, loading bool · `CodeSuccessors`. Parts that say nothing are left out from the end. Without figures, the last change is the
     // start of `confirmedOn`, which earlier releases ignore: they would read anything appended as a pause.
 
     package func encode(into out: inout ByteWriter) {
@@ -131,7 +134,7 @@ public struct DatasetSummary: Equatable, Sendable {
         out.write(figures != nil)
         out.write(about != nil)
         about?.encode(into: &out)
-        let saysMore = person != nil || about?.source != nil || pause != nil || loadedAt != nil
+        let saysMore = person != nil || about?.source != nil || pause != nil || self.loadedAt != nil || !successors.isEmpty
         if keepsChanges || !orders.isEmpty || saysMore { out.write(keepsChanges) }
         guard !orders.isEmpty || saysMore else { return }
         out.write(UInt8(orders.count))
@@ -139,6 +142,7 @@ public struct DatasetSummary: Equatable, Sendable {
         guard saysMore else { return }
         out.write16(person ?? "")
         out.write16(about?.source ?? "")
+        let loadedAt = loadedAt ?? (successors.isEmpty ? nil : 0)
         guard let pause = pause ?? loadedAt.map({ _ in Pause(from: 0, until: 0, reason: "") }) else { return }
         out.write(pause.from)
         out.write(pause.until)
@@ -147,6 +151,7 @@ public struct DatasetSummary: Equatable, Sendable {
         guard let loadedAt else { return }
         out.write(loadedAt)
         out.write(isLoading)
+        if !successors.isEmpty { successors.encode(into: &out) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
@@ -173,6 +178,8 @@ public struct DatasetSummary: Equatable, Sendable {
         guard pause?.until == 0 || reader.remaining >= 9 else { return }
         if pause?.until == 0 { pause = nil }
         loadedAt = try reader.readInt64()
+        if loadedAt == 0 { loadedAt = nil }
         isLoading = try reader.readBool()
+        if !reader.isAtEnd { successors = try CodeSuccessors(from: &reader) }
     }
 }

@@ -7,6 +7,7 @@ extension RecordView {
     ///   - visible: the reader's visible schema. Other fields are left out as if the dataset had none of them.
     ///   - mask: the fields that this record shows, a subset of `visible`. The rest of `visible` is withheld.
     ///   - requested: the fields that the reader asked for; nil for all.
+    ///   - version: an opaque version, which takes the place of a hidden modification index.
     ///   - room: zeros that are appended before the record, for what the caller sets there.
     ///
     /// If rights hide nothing and all is asked for, the stored bytes are copied as they are, unless they still hold fields that were
@@ -16,7 +17,7 @@ extension RecordView {
     /// record at most.
     package func writeMasked(
         into out: inout [UInt8], leaving room: Int = 0, key: borrowing RawSpan, visible: FieldMask, mask: FieldMask, requested: FieldMask? = nil,
-        hidesNothing: Bool
+        hidesNothing: Bool, version: UInt64 = 0
     ) {
         let isWhole = hidesNothing && requested == nil && holdsNothing(but: visible)
         let wanted = requested.map { visible.intersection($0) } ?? visible
@@ -33,7 +34,7 @@ extension RecordView {
                     bytes.withUnsafeBytes { record.copyMemory(from: $0) }
                     count = room + bytes.byteCount
                 } else {
-                    count = room + write(into: record, key: key, wanted: wanted, hasAll: hasAll, mask: mask, hidesNothing: hidesNothing)
+                    count = room + write(into: record, key: key, wanted: wanted, hasAll: hasAll, mask: mask, hidesNothing: hidesNothing, version)
                 }
             }
         }
@@ -41,14 +42,15 @@ extension RecordView {
 
     /// Writes into room that is large enough. The bytes written.
     private func write(
-        into record: UnsafeMutableRawBufferPointer, key: borrowing RawSpan, wanted: FieldMask, hasAll: Bool, mask: FieldMask, hidesNothing: Bool
+        into record: UnsafeMutableRawBufferPointer, key: borrowing RawSpan, wanted: FieldMask, hasAll: Bool, mask: FieldMask, hidesNothing: Bool,
+        _ version: UInt64
     ) -> Int {
         bytes.withUnsafeBytes { bytes in
             let parts =
                 hasAll
                 ? writeAtOnce(bytes, into: record, wanted: wanted.low, shown: wanted.low & mask.low, hidesNothing: hidesNothing)
                 : writeBySchema(bytes, into: record, wanted: wanted, mask: mask, hidesNothing: hidesNothing)
-            writeHeader(into: record, fields: (parts.tableEnd - RecordLayout.headerBytes) / RecordLayout.entryBytes, content: parts.end - parts.tableEnd, hidesNothing)
+            writeHeader(into: record, fields: (parts.tableEnd - RecordLayout.headerBytes) / RecordLayout.entryBytes, content: parts.end - parts.tableEnd, hidesNothing, version)
             let crc = RecordLayout.checksum(key: key, record: RawSpan(_unsafeBytes: UnsafeRawBufferPointer(rebasing: record[..<parts.end])))
             record.storeBytes(of: crc.bigEndian, toByteOffset: RecordLayout.checksumOffset, as: UInt32.self)
             return parts.end
@@ -57,9 +59,9 @@ extension RecordView {
 
     /// All but the checksum, whose place is zero.
     @inline(__always)
-    private func writeHeader(into record: UnsafeMutableRawBufferPointer, fields: Int, content: Int, _ hidesNothing: Bool) {
+    private func writeHeader(into record: UnsafeMutableRawBufferPointer, fields: Int, content: Int, _ hidesNothing: Bool, _ version: UInt64) {
         let first = UInt64(RecordLayout.format) << 56 | UInt64(hidesNothing ? 0 : RecordLayout.flagFiltered) << 48 | UInt64(fields) << 32
-        let (schema, index, time) = hidesNothing ? (UInt64(schemaVersion), bytes.uint64(RecordLayout.indexOffset), bytes.uint64(RecordLayout.timeOffset)) : (0, 0, 0)
+        let (schema, index, time) = hidesNothing ? (UInt64(schemaVersion), bytes.uint64(RecordLayout.indexOffset), bytes.uint64(RecordLayout.timeOffset)) : (0, version, 0)
         record.storeBytes(of: (first | schema).bigEndian, toByteOffset: 0, as: UInt64.self)
         record.storeBytes(of: index.bigEndian, toByteOffset: RecordLayout.indexOffset, as: UInt64.self)
         record.storeBytes(of: time.bigEndian, toByteOffset: RecordLayout.timeOffset, as: UInt64.self)

@@ -7,6 +7,9 @@ public struct Record: Sendable, Equatable {
     public let schemaVersion: UInt32
     /// The log index of its last change; nil if the reader does not see the whole record.
     public let modifiedAt: LogIndex?
+    /// What `WriteCondition.modifiedAt` takes: `modifiedAt`, or else an opaque number for a writer that has read the record
+    /// by its key, and may read and write all of its fields. Nil for any other reader.
+    public let version: LogIndex?
     /// The log's time of its last change; nil if the reader does not see the whole record.
     public let modifiedTime: LogTime?
     /// The fields that were asked for and are in the reader's schema, ascending by number. A field that is not among them has no
@@ -35,6 +38,7 @@ public struct Record: Sendable, Equatable {
         self.key = key
         schemaVersion = view.schemaVersion
         modifiedAt = filtered ? nil : view.modifiedAt
+        version = view.modifiedAt.rawValue == 0 ? nil : view.modifiedAt
         modifiedTime = filtered ? nil : view.modifiedTime
         self.fields = fields
     }

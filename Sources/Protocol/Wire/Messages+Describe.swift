@@ -59,6 +59,8 @@ public struct DatasetActions: OptionSet, Hashable, Sendable {
     public static let export = DatasetActions(rawValue: 16)
     public static let write = DatasetActions(rawValue: 32)
     public static let probe = DatasetActions(rawValue: 64)
+    /// By an agreement. The owner may ask without it.
+    public static let match = DatasetActions(rawValue: 128)
 }
 
 /// A dataset as the principal sees it: fields that it never sees are not there.

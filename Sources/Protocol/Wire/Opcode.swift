@@ -14,6 +14,7 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
     case scan = 0x12
     case scanCredit = 0x13
     case count = 0x14
+    case match = 0x15
 
     // Writing.
     case put = 0x20
@@ -41,6 +42,7 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
     case records = 0x91
     case scanBatch = 0x92
     case counted = 0x94
+    case matched = 0x95
     /// Answers PUT, UPDATE, DELETE and BATCH, and a LOAD that changes something.
     case written = 0xA0
     case loaded = 0xA4
@@ -59,8 +61,8 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
         switch self {
         case .hello, .ping: .connection
         case .cancel, .scanCredit: .control
-        case .bind, .openSession, .describe, .get, .multiGet, .scan, .count, .put, .update, .delete, .batch, .load, .watch, .adminRequest, .steward: .request
-        case .welcome, .bound, .pong, .session, .description, .record, .records, .scanBatch, .counted, .written, .loaded, .changes, .adminReply,
+        case .bind, .openSession, .describe, .get, .multiGet, .scan, .count, .match, .put, .update, .delete, .batch, .load, .watch, .adminRequest, .steward: .request
+        case .welcome, .bound, .pong, .session, .description, .record, .records, .scanBatch, .counted, .matched, .written, .loaded, .changes, .adminReply,
             .stewardReply, .goAway, .error:
             .answer
         }

@@ -22,7 +22,7 @@ extension WireError {
         return error
     }()
 
-    private init(_ number: UInt16, _ general: ErrorCode, _ english: String, _ vietnamese: String) {
+    init(_ number: UInt16, _ general: ErrorCode, _ english: String, _ vietnamese: String) {
         self.init(general)
         self.number = number
         self.english = english

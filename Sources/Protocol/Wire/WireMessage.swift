@@ -44,7 +44,7 @@ extension RequestContext {
     /// What a request with this body says. Nil if it says nothing, as most, which costs them a look at one byte.
     package init?(of opcode: Opcode, in body: borrowing ByteReader) {
         switch opcode {
-        case .describe, .get, .multiGet, .scan, .count, .watch, .put, .update, .delete, .batch: break
+        case .describe, .get, .multiGet, .scan, .count, .match, .watch, .put, .update, .delete, .batch: break
         default: return nil
         }
         var head = copy body, whole = copy body

@@ -23,6 +23,9 @@ package struct Attribution: Hashable {
         signedBits = bit(1, for: signed.purpose) | bit(2, for: signed.caseNumber) | bit(4, for: signed.endUser)
     }
 
+    /// Whether it names a case.
+    var hasCase: Bool { !context.caseNumber.unicodeScalars.allSatisfy(\.properties.isWhitespace) }
+
     /// The names of the context's members that come from the token.
     var signed: [String] { Self.signedLists[signedBits] }
 

@@ -25,6 +25,7 @@ extension GatedRead {
         guard gate.openBatch(), let attribution = outbox.delegate?.attribution(of: stream, handle: handle) else {
             throw .error(.noDisclosureLog)
         }
+        guard attribution.hasCase || !plan.requiresCase(plan.lookup, asked: fields) else { throw .error(.caseRequired) }
         guard !gate.hasBacklog else { throw .error(WireError(.throttled, retryAfterMilliseconds: 50)) }
         guard try gate.recordsLeft(by: plan, view) != 0 else { throw .error(gate.limitReached(pausedUntil: nil)) }
         let lacksShare: Bool
@@ -36,7 +37,7 @@ extension GatedRead {
         var line = DisclosureLine(askedBy: plan, attribution, in: plan.usageKey.dataset, write.opcode, view)
         let rights = plan.rightIndices(for: plan.lookup).map { personal.rights[$0] }
         line.right = rights.map { $0.account.map(DisclosureLine.right(ofAgreement:)) ?? DisclosureLine.ownerRight }
-        if line.purpose.isEmpty { line.purpose = rights.map(\.purpose).filter { !$0.isEmpty }.joined(separator: "; ") }
+        line.assume(purposes: rights.map(\.purpose))
         line.fields = plan.schema.fields.filter { fields.intersection(personal.fields).contains($0.id) }.map(\.name)
         for operation in operations {
             let key = write.bytes.extracting(operation.key).withUnsafeBytes { Array($0) }

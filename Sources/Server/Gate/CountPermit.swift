@@ -94,7 +94,7 @@ extension GatedRead {
         }
         var token: [UInt8] = []
         if let next { token = permit.paging.token(for: next, plan, view) }
-        let groups: [Counted.Group] = tally.groups.map { Counted.Group(value: $0.value, records: $0.records) }
+        let groups: [Counted.Group] = tally.groups(counting: plan.successors).map { .init(value: $0, records: $1) }
         let start: Int = outbox.frames.beginFrame(.counted, stream: stream)
         Counted(info: info, records: tally.records, token: token, groups: groups).encode(into: &outbox.frames)
         try endFrame(at: start, receipt)

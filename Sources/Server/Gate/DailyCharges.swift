@@ -26,6 +26,7 @@ package final class DailyCharges: Sendable {
     /// The day that was used last is at the end.
     private let days: Mutex<[Day]> = Mutex([])
     private let accounts: Mutex<(numbers: [String: Int], codes: [String])> = Mutex(([:], []))
+    let noes: NoCounts = NoCounts()
     /// `ShareClaims.life`.
     let life: UInt64 = SystemRandom.uint64()
     /// Asks the keeper for a round.

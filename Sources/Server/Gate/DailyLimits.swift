@@ -165,18 +165,38 @@ final class DailyLimits {
         _ count: UInt64, to rights: inout [Int], of read: LoggedRead,
         isEnough: (_ others: [Int], _ spent: [Int]) -> Bool
     ) -> Bool {
-        guard !read.allowances.isEmpty else { return true }
-        return charges.update(on: turn.day) { day in
+        read.allowances.isEmpty || charge(count, to: &rights, limit: { read.limit(of: $0) }, isEnough: isEnough)
+    }
+
+    /// The same for a MATCH, whose plan may show no personal data.
+    func chargeQuestion(
+        to rights: inout [Int], of plan: AccessPlan, _ view: borrowing ReadView,
+        isEnough: (_ others: [Int], _ spent: [Int]) -> Bool
+    ) throws(StoreError) -> Bool {
+        var limits: [Int: (account: Int, allowance: Allowance)] = [:]
+        for grant in rights {
+            guard let code = plan.grants[grant].account else { continue }
+            limits[grant] = (charges.account(of: code), try allowance(of: code, version(turn, view), view))
+        }
+        return charge(1, to: &rights, limit: { limits[$0] }, isEnough: isEnough)
+    }
+
+    @inline(__always)
+    private func charge(
+        _ count: UInt64, to rights: inout [Int], limit: (Int) -> (account: Int, allowance: Allowance)?,
+        isEnough: (_ others: [Int], _ spent: [Int]) -> Bool
+    ) -> Bool {
+        charges.update(on: turn.day) { day in
             let spent: [Int] = rights.filter { grant in
-                read.limit(of: grant).map { day[$0.account].charged >= $0.allowance.end(of: day[$0.account]) } ?? false
+                limit(grant).map { day[$0.account].charged >= $0.allowance.end(of: day[$0.account]) } ?? false
             }
             if !spent.isEmpty {
                 // No other agreement stands in for one that only lacks a share: their limits would add up.
-                lacksShare = spent.compactMap(read.limit).count { $0.allowance.asks(for: &day[$0.account]) } > 0
+                lacksShare = spent.compactMap(limit).count { $0.allowance.asks(for: &day[$0.account]) } > 0
                 rights.removeAll(where: spent.contains)
                 guard !lacksShare, isEnough(rights, spent) else { return false }
             }
-            for grant in rights { if let limit = read.limit(of: grant) { day[limit.account].charged += count } }
+            for grant in rights { if let limit = limit(grant) { day[limit.account].charged += count } }
             return true
         }
     }

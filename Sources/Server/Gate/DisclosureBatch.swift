@@ -156,11 +156,13 @@ final class DisclosureBatch {
 
     /// A writer is told that a value is taken or unchanged. The line counts against its agreements, but no limit
     /// refuses it: that refusal would tell the same. Returns the line's id.
-    func logProbe(_ text: DisclosureLine) -> UInt64 {
+    ///
+    /// - Parameter isCharged: the line is that of a MATCH, which has been charged already.
+    func logProbe(_ text: DisclosureLine, isCharged: Bool) -> UInt64 {
         var text: DisclosureLine = text
         text.id = newID()
         let line: Int = lines.add(text)
-        for code in text.agreements { uncharged.append((line, limits.charges.account(of: code))) }
+        for code in text.agreements where !isCharged { uncharged.append((line, limits.charges.account(of: code))) }
         return text.id
     }
 

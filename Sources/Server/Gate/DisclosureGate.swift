@@ -9,7 +9,7 @@ import Wire
 package enum ReadRefusal: Error {
     /// Too many lines wait for the disk. Try again in `DisclosureGate.afterBacklog`.
     case backlog
-    /// The node needs a larger share of a daily limit. Try again in `DisclosureGate.afterShares`.
+    /// The node needs a larger share of a daily limit, or the cluster must count a no. Try again in `DisclosureGate.afterShares`.
     case share
     /// The request ends with this error.
     case error(WireError)
@@ -147,8 +147,10 @@ package final class DisclosureGate: @unchecked Sendable {
         outbox.loggedDuplicate = stream
     }
 
-    /// Adds the line of a write to the open batch.
-    func logProbe(_ line: DisclosureLine) -> Receipt { Receipt(id: batch.logProbe(line), ticket: openTicket) }
+    /// Adds the line of a write or a MATCH to the open batch.
+    func logProbe(_ line: DisclosureLine, isCharged: Bool = false) -> Receipt {
+        Receipt(id: batch.logProbe(line, isCharged: isCharged), ticket: openTicket)
+    }
 
     // MARK: Holding
 

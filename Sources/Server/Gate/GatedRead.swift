@@ -40,10 +40,14 @@ package struct GatedRead {
         guard let personal = plan.personal, personal.isShown(by: asked) else { return nil }
         guard gate.openBatch(), let delegate = outbox.delegate else { throw .error(.noDisclosureLog) }
         guard !gate.hasBacklog else { throw .backlog }
+        let attribution: Attribution = delegate.attribution(of: stream, handle: handle)
+        if personal.mayRequireCase, !attribution.hasCase, plan.requiresCase(operation.action, asked: asked ?? .all) {
+            throw .error(.caseRequired)
+        }
         let logged: LoggedPlan = gate.batch.logged(plan, personal: personal)
         do throws(StoreError) {
             return LoggedRead(
-                operation, by: delegate.attribution(of: stream, handle: handle), through: logged, asked: asked ?? .all,
+                operation, by: attribution, through: logged, asked: asked ?? .all,
                 index: view.state.position.index, allowances: try gate.batch.limits.allowances(of: logged, view), id: id
             )
         } catch { throw .store(error) }

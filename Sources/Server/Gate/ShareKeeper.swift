@@ -3,8 +3,8 @@ import Disclosures
 import Replica
 import Store
 
-/// Keeps this process's shares of daily limits: claims more, gives back, and wakes the requests that wait. The shares
-/// are in `DailyCharges`, so a copy of a keeper acts for the same process.
+/// Keeps this process's shares of daily limits: claims more, gives back, and wakes the requests that wait. It also has
+/// the cluster count `NoCounts`. Both are in `DailyCharges`, so a copy of a keeper acts for the same process.
 package struct ShareKeeper: Sendable {
     /// A node that has not answered a recall by then is taken to be down. Requests wait no longer for failing claims.
     private static let patienceMilliseconds: Double = 2_000
@@ -83,6 +83,7 @@ package struct ShareKeeper: Sendable {
     package func giveBack(through replica: Replica) {
         var keeper: ShareKeeper = self
         for command in (try? keeper.claims(isLeaving: true)) ?? [] { replica.propose(command.encoded()) { _ in } }
+        if let noes = charges.noes.uncounted { replica.propose(Command.wrongAnswers(noes).encoded()) { _ in } }
     }
 
     private mutating func run(_ replica: Replica) async {
@@ -106,11 +107,16 @@ package struct ShareKeeper: Sendable {
     /// Returns false if a claim may not have been applied. The next round makes it again.
     private mutating func round(_ replica: Replica) async -> Bool {
         guard let commands = try? claims() else { return false }
-        for command in commands {
+        func isApplied(_ command: Command) async -> Bool {
             let result: ProposalResult = await withCheckedContinuation { continuation in
                 replica.propose(command.encoded()) { continuation.resume(returning: $0) }
             }
-            guard case .applied = result else { return false }
+            return if case .applied = result { true } else { false }
+        }
+        for command in commands { guard await isApplied(command) else { return false } }
+        if let noes = charges.noes.uncounted {
+            guard await isApplied(.wrongAnswers(noes)) else { return false }
+            charges.noes.counted(noes)
         }
         return commands.isEmpty || (try? claims()) != nil
     }

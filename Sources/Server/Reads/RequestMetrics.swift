@@ -6,6 +6,7 @@ package struct RequestMetrics: Sendable {
     /// What was asked.
     package enum Operation: UInt8, Sendable, CaseIterable {
         case get, multiGet, scan, count, describe, bind, openSession, put, update, delete, batch, watch, steward, load
+        case match
 
         /// Returns nil for an opcode that is no request of a client.
         package init?(_ opcode: Opcode) {
@@ -24,6 +25,7 @@ package struct RequestMetrics: Sendable {
             case .watch: self = .watch
             case .steward: self = .steward
             case .load: self = .load
+            case .match: self = .match
             default: return nil
             }
         }
@@ -134,7 +136,7 @@ package struct RequestMetrics: Sendable {
     /// Records the latency of a request other than a GET.
     package mutating func took(nanoseconds: UInt64, _ operation: Operation) {
         switch operation {
-        case .multiGet: reads.add(nanoseconds: nanoseconds)
+        case .multiGet, .match: reads.add(nanoseconds: nanoseconds)
         case .count: scans.add(nanoseconds: nanoseconds)
         case .put, .update, .delete, .batch: writes.add(nanoseconds: nanoseconds)
         // Each batch of a scan is timed by itself, and a WATCH without its wait.

@@ -1,3 +1,4 @@
+import Catalogue
 import Core
 import LMDB
 import Records
@@ -8,7 +9,9 @@ package struct RecordQuestions: Sendable {
     package enum Question: Sendable, Equatable {
         case hasValue(FieldID)
         case hasNone(FieldID)
+        /// A retired code counts as its successor.
         case isNotListed(FieldID, list: DatasetID)
+        case isAmong(FieldID, Set<[UInt8]>)
     }
 
     package let dataset: DatasetID
@@ -21,6 +24,8 @@ package struct RecordQuestions: Sendable {
     package private(set) var years: [Int: UInt64] = [:]
     /// The last write of any of them.
     package private(set) var newest: LogTime?
+    /// The values that `isAmong` has found.
+    package private(set) var found: Set<[UInt8]> = []
     /// The last record that was read.
     private var last: [UInt8]?
     private let monitor = DiskMonitor()
@@ -40,14 +45,14 @@ package struct RecordQuestions: Sendable {
     package mutating func askNext(_ store: StateStore) throws(StoreError) -> Bool {
         var next = self
         let goesOn = try store.withReadView { view throws(StoreError) in
-            try next.look(view.reader.transaction, view.databases)
+            try next.look(view.reader.transaction, view.databases, view.catalogue)
         }
         self = next
         return goesOn
     }
 
     private mutating func look(
-        _ transaction: borrowing ReadTransaction, _ databases: Databases
+        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ catalogue: Catalogue
     ) throws(StoreError) -> Bool {
         do {
             var cursor = try transaction.bulkCursor(databases.records, named: Databases.recordsName, monitor)
@@ -68,7 +73,7 @@ package struct RecordQuestions: Sendable {
                     try record.verify(key: key.extracting(min(4, key.byteCount)..<key.byteCount))
                     if record.modifiedAt > writtenAfter {
                         count(writtenAt: record.modifiedTime)
-                        try answer(about: record, transaction, databases)
+                        try answer(about: record, transaction, databases, catalogue)
                     }
                 }
                 if left == 0 { last = cursor.key.withUnsafeBytes { Array($0.dropFirst(4)) } }
@@ -84,13 +89,14 @@ package struct RecordQuestions: Sendable {
     }
 
     private mutating func answer(
-        about record: RecordView, _ transaction: borrowing ReadTransaction, _ databases: Databases
+        about record: RecordView, _ transaction: borrowing ReadTransaction, _ databases: Databases,
+        _ catalogue: Catalogue
     ) throws(LMDBError) {
         var table = record.start
         var (found, slot): (FieldID?, RecordView.Slot?) = (nil, nil)
         for (index, question) in questions.enumerated() {
             switch question {
-            case let .hasValue(field), let .hasNone(field), let .isNotListed(field, _):
+            case let .hasValue(field), let .hasNone(field), let .isNotListed(field, _), let .isAmong(field, _):
                 if found != field { (found, slot) = (field, record.slot(of: field, from: &table)) }
             }
             let hasValue = slot.map { !$0.isNull } ?? false
@@ -102,7 +108,18 @@ package struct RecordQuestions: Sendable {
                 let code = record.content(slot)
                 let isKey = (1...Limits.recordKeyBytes).contains(code.byteCount)
                 if isKey, try transaction.get(databases.records, list.rawValue, code) != nil { continue }
+                if let successors = catalogue.dataset(list)?.successors, successors.isRetired(code) {
+                    let text = code.withUnsafeBytes { String(decoding: $0, as: UTF8.self) }
+                    let current = Array(successors.current(of: text).utf8)
+                    if try transaction.get(databases.records, list.rawValue, current.span.bytes) != nil { continue }
+                }
                 counts[index] += 1
+            case let .isAmong(_, values):
+                guard let slot, hasValue else { continue }
+                let value = record.content(slot).withUnsafeBytes { Array($0) }
+                guard values.contains(value) else { continue }
+                counts[index] += 1
+                self.found.insert(value)
             }
         }
     }

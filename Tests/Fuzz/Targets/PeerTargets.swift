@@ -84,7 +84,7 @@ private func expectTouched(_ bytes: [UInt8]) throws {
         case let .load(load)?:
             let touches = noted.touched.newest(load.dataset, bytes.span.bytes) == index
             if case .verb(.commit) = load.action, !touches { throw FuzzFinding(what: "a commit does not touch its dataset") }
-        case .mark?, .gaps?, .fence?, .shares?, .indexStep?, .indexHint?:
+        case .mark?, .gaps?, .fence?, .shares?, .wrongAnswers?, .indexStep?, .indexHint?:
             if noted.touched.newest(DatasetID(1)) == index { throw FuzzFinding(what: "a mark or a step touches records") }
         case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?, .act?, .close?, .open?:
             if noted.touched.newest(DatasetID(1)) != index { throw FuzzFinding(what: "what is no write does not touch everything") }

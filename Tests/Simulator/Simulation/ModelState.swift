@@ -79,7 +79,7 @@ struct ModelState {
         case let .indexStep(number, recordsMax):
             if recordsMax == 0, bulk.makeReady(number) { applied.policyIndex = entry.index }
             return .written(entry.index)
-        case .load, .indexHint, .gaps, .fence, .shares, .close, .open: return .written(entry.index)
+        case .load, .indexHint, .gaps, .fence, .shares, .wrongAnswers, .close, .open: return .written(entry.index)
         case let .catalogueChanges(changes, _):
             for change in changes { _ = self.change(change, entry) }
             return found(9, entry)

@@ -222,7 +222,7 @@ struct Record {
             switch try? Command(decoding: entry.payload) {
             case let .write(write): return write.operations.contains { $0.dataset == ModelState.dataset && (key == nil || $0.key == key) }
             case let .load(load): return load.dataset == ModelState.dataset
-            case .openSession, .mark, .gaps, .fence, .shares, .indexStep, .indexHint: return false
+            case .openSession, .mark, .gaps, .fence, .shares, .wrongAnswers, .indexStep, .indexHint: return false
             default: return true
             }
         }?.index

@@ -57,7 +57,12 @@ extension Catalogue {
         guard change.verb == .apply, let code = change.document.code("code") else { return }
         func lacks(_ members: String...) -> Bool { members.allSatisfy { change.document[$0] == nil } }
         // The state machine of a lower level can only call it an unknown member.
-        for name in ["limited", Withdrawn.key] where !lacks(name) && level < .eight { throw .needs(.eight, at: name) }
+        for name in ["limited", "successors", "caseRequired", Withdrawn.key] where !lacks(name) && level < .eight {
+            throw .needs(.eight, at: name)
+        }
+        if change.document["actions"]?.array?.contains("match") == true, level < .eight {
+            throw .needs(.eight, at: "actions")
+        }
         let message: String
         if change.kind == .dataset, lacks("owner", "fields"), dataset(code: code) == nil {
             message =

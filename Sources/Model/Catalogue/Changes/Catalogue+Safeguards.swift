@@ -50,7 +50,7 @@ extension Catalogue {
         else { return }
         let keepsAll =
             new.actions.isSuperset(of: before.actions) && before.fields.isSubset(of: new.fields)
-            && new.recordsADay ?? .max >= before.recordsADay ?? .max
+            && new.recordsADay ?? .max >= before.recordsADay ?? .max && (before.isCaseRequired || !new.isCaseRequired)
             && new.until?.milliseconds ?? .max >= before.until?.milliseconds ?? .max
             && new.from ?? .zero <= before.from ?? .zero && (new.condition == nil || new.condition == before.condition)
         guard !keepsAll else { return }

@@ -17,6 +17,7 @@ extension Catalogue {
         if level.knowsIndexes { members.append("indexes") }
         if level.knowsStewardship { members.append("listed") }
         if level.knowsKeyParts { members.append("keyFrom") }
+        if level.answersQuestions { members.append("successors") }
         if document["keyFrom"] != nil, !level.knowsKeyParts { throw Self.tooEarly("keyFrom", for: .six) }
         if document["about"] != nil, !level.knowsAbout { throw Self.tooEarly("about", for: .completedDocuments) }
         if document["keyTitle"] != nil, !level.knowsKeyTitles { throw Self.tooEarly("keyTitle", for: .three) }
@@ -99,6 +100,7 @@ extension Catalogue {
         }
         dataset.kept = old?.kept
         dataset.keyParts = try dataset.keyParts(describedBy: reader, replacing: old)
+        dataset.successors = try dataset.successors(describedBy: reader)
         dataset.enteredDay = old?.enteredDay ?? (level.datesDatasets ? max(0, LocalDay(at: time.milliseconds).rawValue) : 0)
         dataset.listed = try reader.bool("listed", default: false)
         guard !dataset.listed || dataset.about != nil else {

@@ -15,7 +15,7 @@ extension Agreement: CatalogueObject {
         out.write(id.rawValue)
         out.write(dataset.rawValue)
         consumer.encode(into: &out)
-        out.write(actions.rawValue)
+        out.write(actions.byte)
         out.write(UInt16(fields.fields.count))
         for field in fields.fields { out.write(field.rawValue) }
         out.write32(condition?.encoded() ?? [])
@@ -33,7 +33,7 @@ extension Agreement: CatalogueObject {
     /// The tagged members in which format 2 ends.
     private enum Tag: UInt8 {
         case starBound = 1, recordsADay, reference, proposed, decided, suspended, pauses, ownersDecision,
-            pastReferences, answered, ownersWord, extended, shortening, wasWhole
+            pastReferences, answered, ownersWord, extended, shortening, wasWhole, match, caseRequired
     }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
@@ -56,6 +56,8 @@ extension Agreement: CatalogueObject {
         if let extended { members.append((.extended, extended.encoded())) }
         if let notedShortening { members.append((.shortening, [notedShortening.rawValue])) }
         if wasWhole { members.append((.wasWhole, [])) }
+        if actions.contains(.match) { members.append((.match, [])) }
+        if isCaseRequired { members.append((.caseRequired, [])) }
         return members
     }
 
@@ -92,9 +94,11 @@ extension Agreement: CatalogueObject {
             case .ownersDecision:
                 guard value.isEmpty else { throw .invalid(at: reader.position, "the owner's decision has no value") }
                 isOwnersDecision = true
-            case .wasWhole:
+            case .wasWhole, .match, .caseRequired:
                 guard value.isEmpty else { throw .invalid(at: reader.position, "unknown name") }
-                wasWhole = true
+                if tag == .wasWhole { wasWhole = true }
+                if tag == .match { actions.insert(.match) }
+                if tag == .caseRequired { isCaseRequired = true }
             case .pastReferences:
                 pastReferences = try value.reading { reader throws(DecodingError) in
                     var all: [String] = []
@@ -123,7 +127,7 @@ extension Agreement: CatalogueObject {
             let id = AgreementID(try reader.readUInt32())
             let dataset = DatasetID(try reader.readUInt32())
             let consumer = try Consumer(from: &reader)
-            let actions = Actions(rawValue: try reader.readUInt8())
+            let actions = Actions(byte: try reader.readUInt8())
             var fields = FieldMask()
             for _ in 0..<(try reader.readCount16(minimumSize: 2)) {
                 let field = try reader.readUInt16()

@@ -47,6 +47,8 @@ extension Catalogue {
         if dataset.listed { members.append(.init("listed", true)) }
         if let about = dataset.about { members.append(.init("about", document(of: about))) }
         members.append(.init("fields", .array(dataset.schema.fields.map(document(of:)))))
+        let retired = dataset.successors.pairs.map { Document.Member($0.retired, .string($0.successor)) }
+        if !retired.isEmpty { members.append(.init("successors", .object(retired))) }
         if !dataset.indexes.isEmpty { members.append(.init("indexes", .array(dataset.listedIndexes.map(dataset.document(of:))))) }
         return .object(members)
     }
@@ -87,6 +89,7 @@ extension Catalogue {
         if let from = agreement.from { members.append(.init("from", .string(TimestampText.write(from.milliseconds)))) }
         if let until = agreement.until { members.append(.init("until", .string(TimestampText.write(until.milliseconds)))) }
         if let limit = agreement.recordsADay { members.append(.init("recordsADay", .int(Int64(limit)))) }
+        if agreement.isCaseRequired { members.append(.init("caseRequired", true)) }
         members.append(.init("state", .string(agreement.state.rawValue)))
         return .object(members)
     }

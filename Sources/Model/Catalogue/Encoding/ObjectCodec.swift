@@ -159,7 +159,7 @@ extension Dataset: CatalogueObject {
     /// The tagged members in which format 4 ends.
     private enum Tag: UInt8 {
         case keyTitle = 1, person, changes, indexes, listed, source, reviewed, confirmed, pauses, successors, entered
-        case keyParts
+        case keyParts, retiredCodes
     }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
@@ -184,6 +184,11 @@ extension Dataset: CatalogueObject {
         if indexes.contains(where: \.isReplaced) { members.append((.successors, IndexSuccession.encoded(indexes))) }
         if enteredDay != 0 { members.append((.entered, UInt32(enteredDay).bigEndianBytes)) }
         if !keyParts.isEmpty { members.append((.keyParts, keyParts.map { UInt8($0.rawValue) })) }
+        if !successors.isEmpty {
+            var out = ByteWriter()
+            successors.encode(into: &out)
+            members.append((.retiredCodes, out.bytes))
+        }
         return members
     }
 
@@ -228,6 +233,12 @@ extension Dataset: CatalogueObject {
                 keyParts = value.map { FieldID(UInt16($0)) }
                 guard !value.isEmpty, keyParts.allSatisfy(schema.mask.contains) else {
                     throw .invalid(at: reader.position, "the parts of a key are fields")
+                }
+            case .retiredCodes:
+                successors = try value.reading { reader throws(DecodingError) in
+                    let codes = try CodeSuccessors(from: &reader)
+                    guard reader.isAtEnd, !codes.isEmpty else { throw .invalid(at: reader.position, "unknown name") }
+                    return codes
                 }
             case .entered:
                 guard let day = UInt32(bigEndianBytes: value).flatMap({ Int32(exactly: $0) }), day > 0 else {

@@ -62,6 +62,8 @@ extension Catalogue {
         new.from = [old.from, end.from].compactMap { $0 }.max()
         new.until = [old.until, end.until].compactMap { $0 }.min()
         new.recordsADay = [old.recordsADay, end.recordsADay].compactMap { $0 }.min()
+        new.isCaseRequired = level.answersQuestions && (old.isCaseRequired || end.isCaseRequired)
+        if new.loosens(old) || new.actions.contains(.match) && new.fields != end.fields { new.actions.remove(.match) }
         if new.actions.isEmpty { return nil }
         if new.fields != old.fields, new.fields.intersection(dataset.schema.mask).isEmpty { return nil }
         if let from = new.from, let until = new.until, from >= until { return nil }

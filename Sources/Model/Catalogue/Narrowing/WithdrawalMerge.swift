@@ -179,6 +179,8 @@ struct WithdrawalMerge {
             }
         }
         new.fields = old.fields.subtracting(FieldMask(taken.map(\.id)))
+        if new.fields != old.fields { new.actions.remove(.match) }
+        if end.isCaseRequired, past.had({ !$0.isCaseRequired }) { new.isCaseRequired = own.level.answersQuestions }
         if let from = end.from, past.had({ ($0.from ?? .zero) < from }) { new.from = from }
         if let until = end.until, past.had({ $0.until.map { $0 > until } ?? true }) { new.until = until }
         if let limit = end.recordsADay, past.had({ ($0.recordsADay ?? .max) > limit }) { new.recordsADay = limit }

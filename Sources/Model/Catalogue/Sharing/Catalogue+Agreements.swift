@@ -54,6 +54,7 @@ extension Catalogue {
         try expectStewardship(for: document["reference"], at: "reference", of: "agreements")
         if level.knowsStewardship { members.append("reference") }
         if level.knowsGroups { members.append("consumerGroup") }
+        if level.answersQuestions { members.append("caseRequired") }
         let reader = try DocumentReader(document, level: level, allowed: members)
         let code = try reader.code("code")
         let datasetCode = try reader.text("dataset")
@@ -99,10 +100,14 @@ extension Catalogue {
         let state: AgreementState = try reader.choice("state", default: old?.state ?? .approved)
         let purpose = try reader.text("purpose", maxBytes: 1_000)
         let recordsADay = try reader.int("recordsADay", in: 1...Int64(UInt32.max)).map { UInt32($0) }
+        guard recordsADay != nil || !actions.contains(.match) else {
+            throw CatalogueError(path: "recordsADay", message: "missing; an agreement with match needs a daily limit")
+        }
         var agreement = Agreement(
             id: AgreementID(try freshID(keeping: old?.id.rawValue, agreements.count, of: .agreement)), code: code, dataset: dataset.id, consumer: consumer, actions: actions,
             fields: fields, condition: condition, purpose: purpose, from: from, until: until, state: state, starBound: starBound,
             recordsADay: recordsADay, reference: try reader.optionalText("reference"))
+        agreement.isCaseRequired = try reader.bool("caseRequired", default: false)
         if let old {
             agreement.keepStewardship(of: old)
             agreement.keepAdding(of: old, on: dataset)
@@ -150,7 +155,9 @@ extension Catalogue {
     }
 
     private func actions(_ reader: DocumentReader) throws(CatalogueError) -> Actions {
-        let names = Actions.names.filter { ($0.1 != .probe || level.knowsIndexes) && ($0.1 != .add || level.knowsAdding) }
+        let names = Actions.names.filter {
+            ($0.1 != .probe || level.knowsIndexes) && ($0.1 != .add || level.knowsAdding) && ($0.1 != .match || level.answersQuestions)
+        }
         guard let documents = try reader.array("actions"), !documents.isEmpty else {
             throw CatalogueError(path: "actions", message: "expected a list of \(names.map(\.0).joined(separator: ", "))")
         }

@@ -79,6 +79,7 @@ extension Catalogue {
         if let limit = try reader.int("recordsADay", in: 1...Int64(old.recordsADay ?? .max)) {
             new.recordsADay = UInt32(limit)
         }
+        if try reader.bool("caseRequired", default: false) { new.isCaseRequired = true }
         return new
     }
 
@@ -159,10 +160,16 @@ extension Catalogue {
 }
 
 extension Agreement {
+    /// Whether it no longer requires a case number, or asks by `match` for other fields. With fewer of them, each is
+    /// easier to guess.
+    package func loosens(_ old: Agreement) -> Bool {
+        old.isCaseRequired && !isCaseRequired || actions.contains(.match) && fields != old.fields
+    }
+
     /// Whether it grants less than the old one, and nothing more. Last days are not compared.
     fileprivate func narrows(apartFromItsEnd old: Agreement) -> Bool {
         func isWithin(_ a: Agreement, _ b: Agreement) -> Bool {
-            a.actions.isSubset(of: b.actions) && a.fields.subtracting(b.fields).isEmpty
+            a.actions.isSubset(of: b.actions) && a.fields.subtracting(b.fields).isEmpty && !a.loosens(b)
                 && (a.recordsADay ?? .max) <= (b.recordsADay ?? .max) && (a.from ?? .zero) >= (b.from ?? .zero)
                 && b.condition.map { a.condition?.includes($0) == true } != false
         }

@@ -24,7 +24,7 @@ package struct StewardCommand: Equatable, Sendable {
 
     /// Whether it is an approval that names narrower terms.
     package var narrows: Bool {
-        let terms: [StewardVerb.Member] = [.fields, .actions, .condition, .until, .recordsADay]
+        let terms: [StewardVerb.Member] = [.fields, .actions, .condition, .until, .recordsADay, .caseRequired]
         return verb == .approve && terms.contains { document[$0.rawValue] ?? .null != .null }
     }
 

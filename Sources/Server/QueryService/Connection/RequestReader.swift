@@ -91,6 +91,9 @@ final class RequestReader {
         case .multiGet:
             let message = try MultiGetBody(of: &body)
             connection.submit(message.head.handle, stream, .multiGet(message))
+        case .match:
+            let message = try Match(from: &body)
+            connection.submit(message.preamble.handle, stream, .match(message))
         case .count:
             let message = try Count(from: &body, features: connection.features)
             connection.submit(message.preamble.handle, stream, .count(message))

@@ -173,6 +173,10 @@ struct DescribeHandler {
         let plan = inForce.described
         var summary = DatasetSummary(ownerName: view.catalogue.agency(dataset.owner)?.name ?? "", about: dataset.about)
         summary.keepsChanges = dataset.keepsChanges
+        // A client without loads would misread what comes before them.
+        if exchange.connection.features & Feature.loads != 0, plan.showsEveryKey || AccessPlan.showsEverybody(dataset) {
+            summary.successors = dataset.successors
+        }
         switch dataset.person {
         case .key? where !plan.actions.isDisjoint(with: .read): summary.person = dataset.keyName
         case let .field(field)?: summary.person = plan.schema.field(field)?.name
@@ -210,5 +214,8 @@ struct DescribeHandler {
 
 extension DatasetActions {
     /// Clients know no action `add`. `ImportTerms` tell of it.
-    fileprivate init(_ actions: Actions) { self.init(rawValue: actions.subtracting(.add).rawValue) }
+    fileprivate init(_ actions: Actions) {
+        self.init(rawValue: actions.subtracting(.add).byte)
+        if actions.contains(.match) { insert(.match) }
+    }
 }

@@ -6,7 +6,7 @@ import Records
 import Store
 import Wire
 
-/// Answers GET, MULTIGET and prepared lookups.
+/// Answers GET, MULTIGET, MATCH and prepared lookups.
 enum GetHandler {
     /// Answers one GET of a batch.
     ///
@@ -86,6 +86,14 @@ enum GetHandler {
         let began: MonotonicTime = exchange.request.stopwatch.began
         loop.requestMetrics.scans.add(nanoseconds: MonotonicTime.now().nanoseconds(since: began))
         return nil
+    }
+
+    static func match(_ message: Match, _ exchange: borrowing Exchange, _ view: borrowing ReadView) throws(ReadRefusal) {
+        let dataset = message.preamble.dataset
+        let isOwner = view.catalogue.dataset(dataset).flatMap { view.catalogue.principal(exchange.principal)?.owns($0) }
+        guard let plan = exchange.plan(dataset, for: isOwner == true ? .get : .match, view) else { return }
+        try exchange.gate.match(message, info: exchange.info(view, plan.schema.version), through: plan, view)
+        exchange.finish()
     }
 
     static func multiGet(_ message: MultiGetBody, _ exchange: borrowing Exchange, _ view: borrowing ReadView)

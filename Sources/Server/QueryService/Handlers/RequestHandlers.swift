@@ -29,6 +29,7 @@ struct RequestHandlers {
             case let .describe(message, sample):
                 try DescribeHandler(exchange: exchange).describe(message, sample, view)
             case let .multiGet(message): try GetHandler.multiGet(message, exchange, view)
+            case let .match(message): try GetHandler.match(message, exchange, view)
             case let .count(message): try CountHandler(exchange: exchange).begin(message, view)
             case let .countStep(state): try CountHandler(exchange: exchange).step(state, view)
             case .scan: try ScanHandler(exchange, isBrief: false)?.begin(view)

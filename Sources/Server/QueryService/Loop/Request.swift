@@ -12,6 +12,7 @@ final class Request {
         /// GETs and prepared lookups that came together; they have their own streams and principals.
         case gets(GetBatch)
         case multiGet(MultiGetBody)
+        case match(Match)
         case count(Count)
         /// A next step of a count.
         case countStep(CountState)
@@ -104,7 +105,7 @@ final class Request {
     /// Records are read for it, or counted.
     var readsRecords: Bool {
         switch body {
-        case .gets, .multiGet, .count, .countStep, .scan, .briefScan, .scanStep, .watch: true
+        case .gets, .multiGet, .match, .count, .countStep, .scan, .briefScan, .scanStep, .watch: true
         case .bind, .describe, .write, .load, .openSession, .steward: false
         }
     }
@@ -116,6 +117,7 @@ final class Request {
         case .describe: "describe"
         case let .gets(batch): batch.lastTaken?.isLookup == true ? "scan" : "get"
         case .multiGet: "multiget"
+        case .match: "match"
         case .count, .countStep: "count"
         case .scan, .briefScan, .scanStep: "scan"
         case .watch: "watch"
@@ -139,6 +141,7 @@ extension Request.Body {
         case let .watch(_, isBrief): !isBrief
         case let .steward(call): !call.method.changes
         case let .write(write): write.body.count > Limits.lightRequestBytes
+        case let .match(message): message.values.reduce(0) { $0 + $1.text.utf8.count } > Limits.matchValueBytes
         case .bind, .gets, .briefScan, .openSession: false
         }
     }
@@ -153,7 +156,7 @@ extension Request.Body {
         case let .scan(scan), let .briefScan(scan): consistency = scan.message.preamble.consistency
         case let .countStep(state): consistency = state.message.preamble.consistency
         case let .scanStep(_, asked): consistency = asked
-        case .bind, .write, .load, .openSession, .watch, .steward: return nil
+        case .bind, .write, .load, .openSession, .watch, .steward, .match: return nil
         }
         if case let .stale(age) = consistency { return age }
         return nil

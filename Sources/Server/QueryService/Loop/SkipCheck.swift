@@ -35,6 +35,8 @@ struct SkipCheck {
             // One that has ended meanwhile asks for nothing any more.
             guard let scan = item.connection.scans[request.stream] else { return true }
             return permits(scan.message.preamble.dataset, item, view)
+        // It depends on the count of noes too, which no entry announces as a change.
+        case .match: return false
         // These are rare, so they can wait.
         case .bind, .describe, .write, .load, .openSession, .steward: return false
         }

@@ -55,7 +55,8 @@ extension Applier {
         let mayStillAdd =
             operation.kind == .put && operation.condition == .absent
             && (target.plan.putsByCondition || target.plan.addsRecords)
-        guard mayAddAlone || mayStillAdd || target.mayAsk(operation.condition) else { return .refused(.denied) }
+        let mayAsk = mayAddAlone || mayStillAdd || target.mayAsk(operation.condition)
+        guard mayAsk || target.mayAskOfOwnRecords(operation.condition) else { return .refused(.denied) }
 
         let key = RecordKey(target.dataset, bytes.extracting(operation.key))
         let old = try stored(key, target.dataset, transaction)
@@ -64,7 +65,11 @@ extension Applier {
             if !isBounded, target.readsAll { return .barredKey }
             if !mayAddAlone, operation.condition == .absent { return .refused(.conflict) }
         }
-        guard mayAddAlone || Self.holds(operation.condition, of: old) else { return .refused(.conflict) }
+        if mayAsk {
+            guard mayAddAlone || Self.holds(operation.condition, of: old) else { return .refused(.conflict) }
+        } else if let reason = target.refusal(of: operation.condition, onOwn: old, key: bytes.extracting(operation.key)) {
+            return .refused(reason)
+        }
         if let digest = operation.shownDigest, try Self.shownDigest(of: old, kind, target) != digest {
             return .refused(.conflict)
         }
@@ -92,7 +97,7 @@ extension Applier {
                 time: entry.time, level: target.level, to: &records, onlyChecks: onlyChecks)
         } catch { return .violates(error) }
         guard isShown || operation.kind == .put else { return .refused(.notFound) }
-        if let field = try codeNotListed(operation, in: bytes, target, at: entry.time, transaction) {
+        if let field = try codeNotListed(operation, in: bytes, over: old, target, at: entry.time, transaction) {
             return .violates(SchemaViolation(field: field, rule: .notInCodeList))
         }
         let range = start..<records.count
@@ -184,32 +189,6 @@ extension Applier {
         }
     }
 
-    /// The first field whose value is no key of its code list, as far as the writer sees the list: a code that is
-    /// hidden from it is none, or writes would tell of a dataset that it may not read.
-    private func codeNotListed(
-        _ operation: EncodedOperation, in bytes: RawSpan, _ target: WriteTarget, at time: LogTime,
-        _ transaction: borrowing WriteTransaction
-    ) throws(StoreError) -> FieldID? {
-        guard !target.codeLists.isEmpty else { return nil }
-        var last: EncodedOperation.Field?
-        while let field = operation.field(after: last, in: bytes) {
-            last = field
-            guard !field.isNull, let list = target.codeLists.first(where: { $0.field == field.id })?.list
-            else { continue }
-            guard field.content.count <= Limits.recordKeyBytes, let codes = catalogue.dataset(list),
-                let record = try stored(RecordKey(list, bytes.extracting(field.content)), list, transaction)
-            else { return field.id }
-            if AccessPlan.showsEverybody(codes, level: target.level) { continue }
-            let plan =
-                target.purpose == .step
-                ? target.plan
-                : plans.plan(
-                    principal: target.plan.principal, dataset: list, in: catalogue, at: time, level: target.level)
-            guard let plan, plan.withoutDatasetPause.shows(record) else { return field.id }
-        }
-        return nil
-    }
-
     /// The record as it was written, or nil if there is none. One that does not fit its checksum is never built on: an
     /// update would seal what is damaged anew, and replicas would decide differently.
     @_lifetime(borrow transaction)
@@ -258,5 +237,18 @@ extension Applier.WriteTarget {
         case .absent, .present: readsAll || level.correctsRights && plan.showsEveryKey
         case .modifiedAt: readsAll
         }
+    }
+
+    /// Whether it may use the condition for the records that have an opaque version.
+    func mayAskOfOwnRecords(_ condition: WriteCondition) -> Bool { plan.hasVersions && condition != .absent }
+
+    /// Judges such a condition. A hidden record fails it as an absent one does. The index that the answer to a write has
+    /// told serves as well as the version.
+    @inline(never)
+    fileprivate func refusal(of condition: WriteCondition, onOwn record: RecordView?, key: RawSpan) -> Rejection.Reason? {
+        guard let record, plan.shows(record) else { return .conflict }
+        guard let version = plan.version(of: record, key: key) else { return .denied }
+        guard case .modifiedAt(let asked) = condition else { return nil }
+        return asked.rawValue == version || asked == record.modifiedAt ? nil : .conflict
     }
 }

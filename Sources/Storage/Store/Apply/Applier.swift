@@ -152,6 +152,7 @@ final class Applier {
         case let .mark(mark): return try take(mark, at: entry, &transaction)
         case let .gaps(gaps): return try take(gaps, at: entry, &transaction)
         case let .shares(claims): return try take(claims, at: entry, &transaction)
+        case let .wrongAnswers(answers): return try take(answers, at: entry, &transaction)
         case let .indexStep(index, recordsMax):
             guard catalogue.level.knowsIndexes, recordsMax == nil || catalogue.level.knowsShortSteps else { throw .unknownCommand(entry.index) }
             try step(index: index, recordsMax: recordsMax.map(Int.init) ?? Limits.indexStepRecords, at: entry, &transaction)

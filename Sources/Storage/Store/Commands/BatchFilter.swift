@@ -25,7 +25,7 @@ package struct BatchFilter {
     package let plan: AccessPlan
     private let schema: Schema
     private let level: Level
-    /// The writer's rights to the code lists of the dataset's fields.
+    /// The writer's rights to the code lists of the dataset's fields, at levels where a record cannot keep its code.
     private var lists: [(field: FieldID, plan: AccessPlan?)] = []
     /// The record that an operation would store. Kept for its memory.
     private var record: [UInt8] = []
@@ -39,7 +39,7 @@ package struct BatchFilter {
         self.plan = plan
         self.schema = schema
         level = catalogue.level
-        for (field, list) in schema.codeLists {
+        for (field, list) in schema.codeLists where !level.answersQuestions {
             lists.append((field, plans.plan(principal: principal, dataset: list, in: catalogue, at: time)))
         }
     }

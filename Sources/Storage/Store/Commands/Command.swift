@@ -44,6 +44,8 @@ package enum Command: Equatable, Sendable {
     case open(through: LogIndex, actor: PrincipalID)
     /// Reserves or gives back shares of daily limits. The outcome is `written`. From `Level.sharesLimits` on.
     case shares(ShareClaims)
+    /// From level 8 on: a query node counts questions that it has answered with no.
+    case wrongAnswers(WrongAnswers)
     /// Begins, commits, aborts or advances a load. The outcome is `written`. From `Level.knowsLoads` on.
     case load(LoadCommand)
 
@@ -170,6 +172,9 @@ package enum Command: Equatable, Sendable {
             head(.open)
             out.write(actor.rawValue)
             out.write(last.rawValue)
+        case let .wrongAnswers(answers):
+            head(.wrongAnswers)
+            answers.encode(into: &out)
         case let .shares(claims):
             head(.shares)
             claims.encode(into: &out)
@@ -206,7 +211,7 @@ package enum Command: Equatable, Sendable {
         case .genesis, .level, .indexHint: .patient
         case .indexStep, .mark, .gaps, .fence: .urgent
         case .close, .open: .urgent
-        case .shares: .withdrawal
+        case .shares, .wrongAnswers: .withdrawal
         case let .act(act, _): act.isUrgent ? .urgent : .patient
         }
     }
@@ -268,6 +273,7 @@ package enum Command: Equatable, Sendable {
                 let actor = PrincipalID(try reader.readUInt32())
                 command = .open(through: LogIndex(try reader.readUInt64()), actor: actor)
             case .load: command = .load(try LoadCommand(from: &reader))
+            case .wrongAnswers: command = .wrongAnswers(try WrongAnswers(from: &reader))
             case .shares: command = .shares(try ShareClaims(from: &reader))
             case .byToken: throw .invalid(at: 1, "unknown kind of command")
             }

@@ -7,7 +7,7 @@ package enum CommandKind: UInt8, Sendable {
     case byToken
     case mark, indexStep, act
     case gaps = 14
-    case indexHint, fence, shares, close, open, load
+    case indexHint, fence, shares, close, open, load, wrongAnswers
 
     /// What a command can change of the things that a read shows.
     package enum Effect: Sendable {
@@ -25,7 +25,7 @@ package enum CommandKind: UInt8, Sendable {
 
     package var effect: Effect {
         switch self {
-        case .openSession, .mark, .gaps, .indexStep, .indexHint, .fence, .shares: .nothing
+        case .openSession, .mark, .gaps, .indexStep, .indexHint, .fence, .shares, .wrongAnswers: .nothing
         case .write: .records
         case .load: .dataset
         case .catalogue, .catalogueChanges, .act, .byToken, .close, .open: .rights

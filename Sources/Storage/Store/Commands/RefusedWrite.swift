@@ -44,8 +44,9 @@ package struct RefusedWrite {
         let records: [KnownRecord] = try records(in: dataset, plan, written: plan.fields(of: kind), view)
         func mayAsk(_ plan: AccessPlan) -> Bool {
             let adds: Bool = operation.kind == .put && operation.condition == .absent
+            let target = Applier.WriteTarget(plan, dataset, catalogue.level, deciding: .none)
             return adds && (plan.reach(of: kind) == .byRecord || plan.putsByCondition || plan.addsRecords)
-                || Applier.WriteTarget(plan, dataset, catalogue.level, deciding: .none).mayAsk(operation.condition)
+                || target.mayAsk(operation.condition) || target.mayAskOfOwnRecords(operation.condition)
         }
         return plan.endOfPause { mayAsk($0) && Self.allows(kind, to: records, by: $0) }
             ?? plan.endOfPause { mayAsk($0) && $0.reach(of: kind) == .everywhere }

@@ -38,6 +38,20 @@ package struct Tally {
     /// The groups, ascending by value, null first.
     package var groups: [(value: Value, records: UInt64)] { found.map { (value(of: $0.content), $0.records) } }
 
+    /// The same, where a retired code counts as its successor.
+    package func groups(counting successors: FieldSuccessors) -> [(value: Value, records: UInt64)] {
+        guard let codes = successors.first(where: { $0.field == field?.id })?.codes else { return groups }
+        var merged = Tally(groupedBy: field, bytesMax: .max)
+        for (value, records) in groups {
+            guard case .string(let code) = value else {
+                merged.add(records, to: merged.position(of: value))
+                continue
+            }
+            merged.add(records, to: merged.position(of: .string(codes.current(of: code))))
+        }
+        return merged.groups
+    }
+
     private func value(of content: [UInt8]?) -> Value {
         guard let content, let kind = field?.kind else { return .null }
         if kind == .string { return .string(String(decoding: content, as: UTF8.self)) }

@@ -61,7 +61,8 @@ private enum Additions {
 
     private static func widens(_ old: Agreement, _ new: Agreement) -> Bool {
         guard new.state == .approved else { return false }
-        guard old.state == .approved, new.actions.isSubset(of: old.actions), new.fields.isSubset(of: old.fields)
+        guard old.state == .approved, new.actions.isSubset(of: old.actions), new.fields.isSubset(of: old.fields),
+            !new.loosens(old)
         else { return true }
         if new.memberStates.contains(where: { $0.state == .approved && old[member: $0.code].state != .approved }) {
             return true
@@ -79,6 +80,6 @@ private enum Additions {
         }
         let opens: Bool = old.sharing == .sharedOnRequest && new.sharing != .sharedOnRequest
         return hasNewIndex || showsField || opens || new.keySensitivity < old.keySensitivity
-            || (new.keepsChanges && !old.keepsChanges)
+            || (new.keepsChanges && !old.keepsChanges) || new.successors.pairs.count > old.successors.pairs.count
     }
 }

@@ -71,12 +71,12 @@ extension Applier {
 
     /// Removes rows whose keys begin with a day. Yesterday's stay, for a node whose midnight comes a little later.
     func forget(
-        _ kinds: [UsageRows.Kind], beforeEveOf day: LocalDay, _ transaction: inout WriteTransaction
+        _ kinds: [UsageRows.Kind], beforeEveOf day: LocalDay, most: Int = .max, _ transaction: inout WriteTransaction
     ) throws(StoreError) {
         let eve = Int32(clamping: Int64(day.rawValue) - 1)
         for kind in kinds {
             let end = UsageRows.key(kind) { $0.write(eve ^ .min) }
-            for row in try UsageRows.rows(UsageRows.key(kind), to: end, transaction, databases) {
+            for row in try UsageRows.rows(UsageRows.key(kind), to: end, max: most, transaction, databases) {
                 try set(row.key, to: nil, in: .usage, &transaction)
             }
         }

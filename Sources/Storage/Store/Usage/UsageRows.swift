@@ -10,13 +10,14 @@ import LMDB
 ///     4 | id u64                              a `KnownGap`
 ///     5 | day i32 | XXH3 16 | log u64         a share: life, version, used, size, recalled at u64
 ///     6 | day i32 | log u64 | XXH3 16         the agreement of a recalled share
+///     7 | day i32 | subject 16                the count u8 of `WrongAnswers`
 ///
 /// Keys have a hash of the codes, since three codes can be longer than the 511 bytes of a key. Signed numbers in keys
 /// have their first bit inverted, so that they ascend.
 enum UsageRows {
     typealias Row = (key: [UInt8], value: [UInt8])
 
-    enum Kind: UInt8 { case lastPosition, mark, month, charge, gap, share, recall }
+    enum Kind: UInt8 { case lastPosition, mark, month, charge, gap, share, recall, wrongAnswers }
 
     // MARK: Keys
 
