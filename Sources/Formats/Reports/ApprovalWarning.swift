@@ -9,6 +9,10 @@ package enum ApprovalWarning: Equatable, Sendable {
     /// The key is personal, and the consumer can try whether one exists.
     case keysCanBeTried
     case personalFields([SeenField])
+    /// Neither `get` nor `scan` shows these personal fields, but a count that filters by one reveals it.
+    case countReveals([SeenField])
+    /// No action shows this personal key and these personal fields, but `match` confirms a guess.
+    case matchConfirms([SeenField])
     /// The condition names an attribute that this system lacks, or a deleted field.
     case systemGetsNothing(ApprovalPreview.System)
     /// The same of many systems of a group.
@@ -23,7 +27,7 @@ package enum ApprovalWarning: Equatable, Sendable {
     /// `export` allows no request; `scan` decides on exports.
     case exportWithoutScan
     case noLastDay
-    /// A daily limit counts only personal data, and the agreement gives none.
+    /// A daily limit counts only personal data and questions by `match`, and the agreement gives neither.
     case limitWithoutEffect
     /// The consumer's other rights give what this agreement holds back.
     case otherRightsGiveFields([String])
@@ -56,6 +60,9 @@ package enum ApprovalWarning: Equatable, Sendable {
         let scans = actions.contains("scan"), counts = actions.contains("count")
         add(scans || counts ? .allKeys(byCounting: !scans) : .keysCanBeTried, if: givesKeys)
         add(.personalFields(personal), if: agreement.reads && !personal.isEmpty)
+        add(.countReveals(personal), if: counts && !scans && !actions.contains("get") && !personal.isEmpty)
+        let confirmed = [agreement.key].filter(\.isPersonal) + personal
+        add(.matchConfirms(confirmed), if: agreement.matches && !agreement.reads && !confirmed.isEmpty)
         all += preview.beyondLast.excesses.map { .beyond(agreement: preview.beyondLast.agreement, $0) }
         let empty = preview.systems.filter(\.getsNothing)
         all += empty.count > 5 ? [.systemsGetNothing(empty)] : empty.map { .systemGetsNothing($0) }
@@ -69,10 +76,10 @@ package enum ApprovalWarning: Equatable, Sendable {
         add(.exportWithoutScan, if: actions.contains("export") && !scans)
         add(.noLastDay, if: agreement.until == nil)
         let isImpersonal = agreement.describesFields && personal.isEmpty && !agreement.key.isPersonal
-        add(.limitWithoutEffect, if: agreement.recordsADay != nil && isImpersonal)
+        add(.limitWithoutEffect, if: agreement.recordsADay != nil && isImpersonal && !agreement.matches)
 
         let reading = preview.otherGrants.filter(\.reads)
-        var known = Set(agreement.fieldNames)
+        var known = Set(agreement.onlyMatches ? [] : agreement.fieldNames)
         let fields = reading.flatMap(\.fieldNames).filter { known.insert($0).inserted }
         add(.otherRightsGiveFields(fields), if: !fields.isEmpty)
         add(.otherRightsGiveAllRecords, if: agreement.condition != nil && reading.contains { $0.condition == nil })

@@ -21,6 +21,10 @@ package struct ApprovalPreview: Sendable {
         case recordsADay
         /// That agreement was for one system, and this one is for the agency.
         case systems
+        /// That agreement required a case number.
+        case caseRequired
+        /// A question by `match` had to give a field that it now need not give.
+        case questions
     }
 
     /// The agreement as it would be stored.
@@ -54,6 +58,7 @@ package struct ApprovalPreview: Sendable {
         let excesses: [(member: String, excess: Excess)] = [
             ("records", .records), ("fields", .fields(last.texts("fields"))),
             ("actions", .actions(last.texts("actions"))), ("recordsADay", .recordsADay), ("systems", .systems),
+            ("caseRequired", .caseRequired), ("questions", .questions),
         ]
         beyondLast = (last.text("agreement"), excesses.filter { last[$0.member] != nil }.map(\.excess))
     }

@@ -76,8 +76,12 @@ package struct SeenAgreement: Equatable, Sendable {
     /// The actions without `export`, which allows no request.
     package var rights: [String] { actions.filter { $0 != "export" } }
     /// Whether it has a reading action, each of which reveals keys.
-    package var reads: Bool { rights.contains { !Self.writing.contains($0) } }
-    /// The actions that show no record.
+    package var reads: Bool { rights.contains { $0 != "match" && !Self.writing.contains($0) } }
+    /// Whether the consumer may ask if a record has given values. That shows neither a key nor a field.
+    package var matches: Bool { actions.contains("match") }
+    /// Whether `match` is its only right.
+    package var onlyMatches: Bool { rights == ["match"] }
+    /// The actions of a writer, which show no record.
     package static let writing: [String] = ["write", "add", "probe"]
     package var fieldNames: [String] { document.texts("fields") }
     /// Whether the node tells `key` and `fields`. It does not tell a former consumer of an unlisted dataset.
@@ -92,6 +96,8 @@ package struct SeenAgreement: Equatable, Sendable {
     package var from: Int64? { document.moment("from") }
     package var until: Int64? { document.moment("until") }
     package var recordsADay: Int64? { document["recordsADay"]?.int }
+    /// Whether personal data and questions need a case number.
+    package var isCaseRequired: Bool { document["caseRequired"] == true }
 
     package var state: State? { State(rawValue: document.text("state")) }
     package var term: Term? { Term(rawValue: document.text("term")) }

@@ -63,7 +63,15 @@ struct ApprovalEffect {
         let fields = agreement.fields.subtracting(last.fields).intersection(dataset.schema.mask)
         let added = agreement.actions.subtracting(last.actions.union(.export))
         var members: [Document.Member] = []
-        if !fields.isEmpty { members.append(.init("fields", names(of: fields.fields))) }
+        // Further fields make a question harder, and fewer make it easier.
+        if !fields.isEmpty, agreement.actions.subtracting(.export) != .match {
+            members.append(.init("fields", names(of: fields.fields)))
+        }
+        let dropped = last.fields.subtracting(agreement.fields).intersection(dataset.schema.mask)
+        if !dropped.isEmpty, agreement.actions.intersection(last.actions).contains(.match) {
+            members.append(.init("questions", true))
+        }
+        if last.isCaseRequired, !agreement.isCaseRequired { members.append(.init("caseRequired", true)) }
         if !added.isEmpty {
             members.append(
                 .init("actions", .array(Actions.names.filter { added.contains($0.1) }.map { .string($0.0) })))

@@ -216,7 +216,7 @@ struct SeenAgreements {
 
     private static let sharedMembers = [
         "code", "dataset", "consumer", "consumerAgency", "actions", "fields", "purpose", "from", "until",
-        "recordsADay", "reference", "state",
+        "recordsADay", "caseRequired", "reference", "state",
     ]
 
     /// The asker's side in the agreement. Administrators see what owners see.

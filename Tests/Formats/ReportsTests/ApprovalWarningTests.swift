@@ -31,6 +31,22 @@ import Testing
         #expect(warnings(["fieldDetails": [field], "recordsADay": 5]) == [.personalFields([SeenField(field)])])
     }
 
+    @Test func aCountRevealsWhatAMatchOnlyConfirms() {
+        let field: Document = ["name": "a", "sensitivity": "personal"]
+        func personal(_ actions: Document, key: Document = "public") -> [ApprovalWarning] {
+            warnings(["fieldDetails": [field], "actions": actions, "keySensitivity": key, "recordsADay": 5])
+        }
+        let (fields, key) = ([SeenField(field)], SeenField(["name": "k", "sensitivity": "personal"]))
+        #expect(personal(["count"]) == [.personalFields(fields), .countReveals(fields)])
+        for other: Document in ["get", "scan"] { #expect(personal(["count", other]) == [.personalFields(fields)]) }
+        #expect(personal(["match"], key: "personal") == [.matchConfirms([key] + fields)])
+        #expect(personal(["match", "get"]) == [.personalFields(fields)])
+        #expect(warnings(["actions": ["count"]]).isEmpty && warnings(["actions": ["match"], "recordsADay": 5]).isEmpty)
+        let reading: Document = ["otherGrants": [["actions": ["get"], "fields": ["a"]]]]
+        #expect(warnings(["actions": ["match"]], reading) == [.otherRightsGiveFields(["a"])])
+        #expect(warnings([:], ["otherGrants": [["actions": ["match"], "fields": ["b"]]]]).isEmpty)
+    }
+
     @Test func theTermsAreJudged() {
         #expect(warnings([:]).isEmpty && warnings(["actions": ["scan", "export"]]).isEmpty)
         #expect(warnings(["actions": ["get", "export"]]) == [.exportWithoutScan])

@@ -15,6 +15,8 @@ extension RandomApprovalTests {
         ("limit does not count", "limit does not count"), ("make more records", "show further records"),
         ("ends no pause", "ends no pause"), ("Their last agreement", "the last agreement"),
     ]
+    /// The same of a warning that the first seeds need not give.
+    private static let rare: [(page: String, terminal: String)] = [("Counts reveal", "grant match instead")]
     /// The page's words for the names in the terminal's lists.
     private static let titles: [String: String] = [
         "name": "Họ tên", "commune": "Xã", "since": "Ngày đăng ký", "capital": "Vốn", "get": "look up",
@@ -43,7 +45,7 @@ extension RandomApprovalTests {
             let context: Comment = "\(one.proposal) \(one.options)\n\(shown)\n\(run.errors)"
             try #require(run.status == 0 && check.has(button: "commit") && shown.count == printed.count, context)
             for (page, line) in zip(shown, printed) {
-                let wording = try #require(Self.wordings.first { line.contains($0.terminal) }, context)
+                let wording = try #require((Self.wordings + Self.rare).first { line.contains($0.terminal) }, context)
                 unseen.remove(wording.terminal)
                 #expect(page.contains(wording.page), context)
                 let names = line.split(separator: ": ").last?.split(separator: ", ") ?? []

@@ -31,6 +31,8 @@ final class StewardOffice: @unchecked Sendable {
     static let url: String = "https://dau-moi.example.vn"
 
     let cluster: LocalCluster
+    /// Where the first query node serves its metrics.
+    let metricsPort: Int = HeldPort.forGood(1)[0]
     /// The port of each `kho-http`, beginning with one for each query node.
     private(set) var ports: [Int] = []
     private var processes: [ChildProcess] = []
@@ -45,6 +47,7 @@ final class StewardOffice: @unchecked Sendable {
 
     private func start(queryNodes: Int) async throws {
         cluster.extraConfiguration = "[storage]\nsegment_size = \"16MiB\"\nmap_size = \"1GiB\"\nlow_space = \"1MiB\"\n"
+        cluster.placement = { [metricsPort] in .init(metricsPort: $0 == "n2" ? metricsPort : nil) }
         try cluster.makeAuthority()
         try cluster.makeNodes(storage: 1, query: queryNodes)
         try cluster.issue(.client(role: "gateway", agency: "owner", system: "pages", name: "pages"))

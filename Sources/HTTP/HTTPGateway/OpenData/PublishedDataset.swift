@@ -36,6 +36,8 @@ package struct PublishedDataset: Equatable, Sendable {
     package var isPersonal: Bool = false
     /// The day of the owner's last confirmation; nil beside `figures`.
     var confirmedOn: LocalDay?
+    /// The retired codes of a code list.
+    var successors: CodeSuccessors = CodeSuccessors()
 
     /// When it was last changed, or else the start of the day of its confirmation, in milliseconds since 1970.
     var renewedAt: Int64? { figures?.changedAt ?? confirmedOn?.start }
@@ -67,7 +69,7 @@ extension PublishedDataset {
             figures: dataset.summary?.figures, orders: dataset.summary?.orders ?? [], pause: dataset.summary?.pause,
             policy: dataset.describedAt, actions: dataset.actions,
             isPersonal: dataset.hasPersonalKey || fields.contains { $0.sensitivity >= .personal },
-            confirmedOn: dataset.summary?.confirmedOn)
+            confirmedOn: dataset.summary?.confirmedOn, successors: dataset.summary?.successors ?? CodeSuccessors())
     }
 }
 

@@ -16,6 +16,11 @@ struct BrowsedDataset: Sendable {
 
     var fields: [FieldDefinition] { published.schema.fields }
 
+    /// The value that a filter counts this one as: the successor of a retired code, and otherwise itself.
+    func current(_ value: String, in field: FieldDefinition) -> String {
+        codeLists[field.id]?.successors.current(of: value) ?? value
+    }
+
     /// The address of its page without base and language.
     var path: String { "/datasets/\(published.code)" }
 

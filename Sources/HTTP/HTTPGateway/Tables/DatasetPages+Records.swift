@@ -113,10 +113,10 @@ extension DatasetPages {
         guard field.kind == .bool || field.codeList != nil else { return "\(isolated: text)" }
         var shown: HTML = "\(isolated: text)"
         if let list = dataset.codeLists[field.id], names.name(of: text, in: field) != nil {
-            shown = link(toRecord: text, in: list, named(text, in: field, names))
+            shown = link(toRecord: dataset.current(text, in: field), in: list, named(text, in: field, names))
         }
         guard dataset.published.actions.contains(.scan) else { return shown }
-        let same = RecordChoice().filtering(field, by: RecordChoice.Filter.text(of: value))
+        let same = RecordChoice().filtering(field, by: dataset.current(RecordChoice.Filter.text(of: value), in: field))
         return
             """
             \(shown) <small class=\"screen\">· \(link(to: same, "", "\(words.say("records with this value"))"))</small>

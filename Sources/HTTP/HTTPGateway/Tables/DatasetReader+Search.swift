@@ -73,13 +73,14 @@ extension DatasetReader {
         } catch { return WordSearch.Codes() }
     }
 
-    /// The whole names by code. An English page finds the Vietnamese ones too.
+    /// The whole names by code. An English page finds the Vietnamese ones too. No page shows a retired code's own name.
     private func searchedNames(_ records: [Record], of list: PublishedDataset) -> [String: String] {
         let fields = list.nameFields(in: language)
         var names: [String: String] = [:]
         for record in records {
-            let texts = fields.map { Readable.value(record[$0], in: language) }
-            names[String(decoding: record.key, as: UTF8.self)] = texts.joined(separator: " ")
+            let code = String(decoding: record.key, as: UTF8.self)
+            guard list.successors.current(of: code) == code else { continue }
+            names[code] = fields.map { Readable.value(record[$0], in: language) }.joined(separator: " ")
         }
         return names
     }

@@ -7,6 +7,9 @@ import Records
 struct PageQueries: Sendable {
     let bounds: QueryBounds
     var context: RequestContext = RequestContext()
+    /// For a caller with a token: the counts that outlive this request, and which of them are the caller's.
+    var lasting: KeptCounts?
+    var scope: CallerCounts.Scope?
     let counts: KeptCounts = KeptCounts()
     let searches: KeptSearches = KeptSearches()
 }
@@ -190,10 +193,8 @@ struct DatasetReader {
         let group: String = field?.name ?? ""
         let isBounded: Bool = field.map { !dataset.filtered.contains($0) } ?? false
         let (selection, id) = (choice.selection, dataset.published.id)
-        let key = KeptCounts.Key(
-            dataset: id, policy: dataset.published.policy, prefix: selection.prefix, filter: selection.filter,
-            group: group)
-        var tally = source.counts.tally(of: key)
+        let key = key(of: selection, by: group)
+        var tally = kept(key)
         while dataset.mayCount, !tally.isComplete, !isEnough(tally), takeCountStep() {
             do throws(KhoError) {
                 tally.add(try await caller.countStep(id, selection, group: group, tally.token, options()))
@@ -201,6 +202,7 @@ struct DatasetReader {
                 // A load has come between its steps.
                 if tally.steps > 0, error.isNode(WireError(.invalidToken)) {
                     source.counts.forget(key)
+                    source.lasting?.forget(key)
                     tally = Tally()
                     continue
                 }
@@ -215,8 +217,26 @@ struct DatasetReader {
                 tally = .refused
             }
             source.counts.keep(tally, of: key)
+            if let lasting = source.lasting, !tally.isLogged, isLarge(tally) { lasting.keep(tally, of: key) }
         }
         return tally
+    }
+
+    private func key(of selection: Selection, by group: String) -> KeptCounts.Key {
+        KeptCounts.Key(
+            dataset: dataset.published.id, policy: dataset.published.policy, prefix: selection.prefix,
+            filter: selection.filter, group: group, scope: source.scope)
+    }
+
+    private func kept(_ key: KeptCounts.Key) -> Tally {
+        let own = source.counts.tally(of: key)
+        return own.steps > 0 ? own : source.lasting?.tally(of: key) ?? own
+    }
+
+    /// Whether the dataset is known to be large: by its statistics, or else by this count or that of all its records.
+    private func isLarge(_ tally: Tally) -> Bool {
+        let counted = max(tally.records, kept(key(of: Selection(), by: "")).records)
+        return dataset.published.figures?.records ?? counted > Limits.webSmallRecords
     }
 
     private mutating func takeCountStep() -> Bool {
@@ -229,6 +249,7 @@ struct DatasetReader {
     // MARK: Names
 
     /// The names of these values and of the codes in these records. Codes stand alone where their list cannot be read.
+    /// A retired code has the name of its successor.
     func names(of values: [RecordChoice.Filter], and records: [Record] = []) async -> CodeNames {
         var codes: [DatasetID: (list: PublishedDataset, codes: Set<String>)] = [:]
         for field in dataset.fields {
@@ -240,14 +261,16 @@ struct DatasetReader {
         }
         var names = CodeNames()
         for (list, codes) in codes.values {
-            let keys = codes.map { Array($0.utf8) }.filter { (1...Limits.recordKeyBytes).contains($0.count) }
+            let families = Dictionary(grouping: codes, by: list.successors.current)
+            let keys = families.keys.map { Array($0.utf8) }.filter { (1...Limits.recordKeyBytes).contains($0.count) }
             let fields = list.nameFields(in: language).sorted()
             guard !fields.isEmpty, !keys.isEmpty,
                 let found = try? await caller.client.multiGet(keys, from: list.id, options(fields: fields))
             else { continue }
             for case let record? in found.value {
-                let code = String(decoding: record.key, as: UTF8.self)
-                names.lists[list.id, default: [:]][code] = list.name(of: record, in: language)
+                for code in families[String(decoding: record.key, as: UTF8.self)] ?? [] {
+                    names.lists[list.id, default: [:]][code] = list.name(of: record, in: language)
+                }
             }
         }
         return names

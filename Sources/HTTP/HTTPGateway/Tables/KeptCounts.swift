@@ -12,6 +12,8 @@ struct Tally: Equatable, Sendable {
     var steps = 0
     /// The field has too many values, or too long ones. The count is then complete, and has no numbers.
     var isRefused = false
+    /// Whether the disclosure log has one of its steps.
+    var isLogged: Bool = false
 
     static let refused = Tally(steps: 1, isRefused: true)
 
@@ -24,6 +26,7 @@ struct Tally: Equatable, Sendable {
         for group in step.groups { groups[RecordChoice.Filter.text(of: group.value), default: 0] += group.records }
         token = step.token
         steps += 1
+        if step.info.disclosure != 0 { isLogged = true }
     }
 }
 
@@ -37,6 +40,8 @@ final class KeptCounts: Sendable {
         let filter: String
         /// A field's name; empty for none.
         let group: String
+        /// Nil for the public.
+        var scope: CallerCounts.Scope?
     }
 
     private struct Entry {

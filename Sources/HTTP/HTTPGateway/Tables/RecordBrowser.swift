@@ -68,7 +68,7 @@ package struct RecordBrowser<Host: TableSite>: Sendable {
                 return WebService.page(pages.unsorted(choice), status: .badRequest)
             }
             // A field has gone since the copy was taken.
-            guard error.status == .badRequest else { throw error }
+            guard error.status == .badRequest, error.number != WireError.caseRequired.number else { throw error }
             return WebService.page(pages.wrongChoice, status: .badRequest)
         }
     }
@@ -88,10 +88,12 @@ package struct RecordBrowser<Host: TableSite>: Sendable {
 }
 
 extension RecordBrowser {
-    /// A browser for a caller with a token. Nothing that it reads outlives it, so its counts get more time.
+    /// A browser for a caller with a token. Its pages do not offer to continue a count, so counts get more time.
     package init(
-        _ dataset: PublishedDataset, on site: Host, in language: Language, as caller: Caller, _ context: RequestContext
+        _ dataset: PublishedDataset, on site: Host, in language: Language, as caller: Caller, _ context: RequestContext,
+        _ counts: CallerCounts
     ) async {
+        let scope = counts.scope(of: caller.principal, in: dataset)
         var lists: [PublishedDataset] = []
         for id in Set(dataset.schema.fields.compactMap(\.codeList)) {
             if let list = try? await caller.client.describe(id) { lists.append(PublishedDataset(seen: list)) }
@@ -101,6 +103,6 @@ extension RecordBrowser {
         let bounds = QueryBounds(scanSteps: 20, countSteps: 512, countMilliseconds: 5_000)
         self.init(
             site: site, published: dataset, catalogue: OpenCatalogue(lists), language: language, caller: caller,
-            queries: PageQueries(bounds: bounds, context: context))
+            queries: PageQueries(bounds: bounds, context: context, lasting: counts.kept, scope: scope))
     }
 }

@@ -144,7 +144,7 @@ struct RecordChoice: Equatable, Sendable {
             guard let field = dataset.published.schema.field(named: name), value.utf8.count <= Limits.recordKeyBytes,
                 field.kind.isCounted, value.isEmpty || (try? Value(text: value, kind: field.kind))?.text == value
             else { return false }
-            set(field, to: value)
+            set(field, to: dataset.current(value, in: field))
         default:
             let parts: [String] = name.split(separator: "." as Character, maxSplits: 1).map { String($0) }
             // Other sites add parameters of their own to links.

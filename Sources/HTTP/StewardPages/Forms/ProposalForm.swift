@@ -52,6 +52,8 @@ struct ProposalForm: Form {
                 hint: say("Name the task and its legal basis. If you need only some records, say which.")),
             controls.line("reference", say("Number of your official letter (optional)")),
             controls.day("until", say("Last day (optional)")),
+            controls.line("limit", say("Daily limit"), hint: words.questionsAreLimited, isBrief: true),
+            controls.caseRule(),
         ]
         return "\(parts)"
     }
@@ -72,17 +74,26 @@ struct ProposalForm: Form {
         answers.takeText(.purpose, missing: say("Enter the purpose"))
         answers.takeText(.reference)
         if let day = answers.day("until") { answers.set(.until, day: day) }
+        if let limit = answers.limit(atMost: nil) { answers.set(.recordsADay, .int(limit)) }
+        answers.takeCaseRule()
+        let isForPages = visit.frame.settings.records != nil && consumer == consumers[0].code
+        if isForPages, actions == ["match"] {
+            answers.fail("consumer", say("These pages cannot ask yes or no. Choose the system that will ask"))
+        }
     }
 
     func check(_ answers: Answers, preview: Document) async -> Check {
         let data: FormData = answers.data
         let ticked: [String] = data[all: "field"]
         var parts: [HTML] = [
-            words.fieldTable(key: dataset.key, dataset.fields.filter { ticked.contains($0.name) }),
+            words.fieldTable(
+                key: dataset.key, dataset.fields.filter { ticked.contains($0.name) }, actions: data[all: "action"]),
             Markup.facts([
                 (say("Used by"), consumers.first { $0.code == data["consumer"] }?.name),
                 (say("Ways of use"), words.actions(data[all: "action"])),
                 (say("Last day"), Typed.day(data["until"]).map { words.day($0) } ?? say("No last day")),
+                (say("Daily limit"), answers.request["recordsADay"]?.int.map { words.number(UInt64(clamping: $0)) }),
+                (say("Case number"), words.caseRule(answers.request["caseRequired"] == true)),
                 (say("Official letter"), answers.request.filled("reference")),
             ]),
         ]

@@ -23,8 +23,16 @@ extension Words {
         return "<span class=\"tag\(tone)\">\(self.standing(standing).capitalisedFirst)</span>"
     }
 
-    /// The key comes first, since whoever reads a record learns it.
-    func fieldTable(key: SeenField, _ fields: [SeenField]) -> HTML {
+    /// What these actions do with the key.
+    func keyNote(_ actions: [String]) -> String {
+        actions == ["match"] ? say("names the record in each question") : say("identifies each record, always given")
+    }
+
+    /// Whether an agreement requires a case number; nil if it does not.
+    func caseRule(_ isRequired: Bool) -> String? { isRequired ? say("Required for personal data and questions") : nil }
+
+    /// The key comes first, since whoever reads a record learns it. With `match`, a paragraph explains the question.
+    func fieldTable(key: SeenField, _ fields: [SeenField], actions: [String] = []) -> HTML {
         func row(_ field: SeenField, _ note: HTML) -> HTML {
             """
             <tr><th scope="row">\(isolated: field.title)\(note)</th>
@@ -32,12 +40,17 @@ extension Words {
 
             """
         }
-        let rows: [HTML] =
-            [row(key, " <small>\(say("identifies each record, always given"))</small>")] + fields.map { row($0, "") }
+        let rows: [HTML] = [row(key, " <small>\(keyNote(actions))</small>")] + fields.map { row($0, "") }
+        let question = say(
+            """
+            A question gives all these values, and its answer shows no field. The answer is yes only if all values fit \
+            and the record meets the conditions, so a condition tests eligibility. Fewer fields make guessing easier.
+            """)
+        let note: HTML = actions.contains("match") ? "<p>\(question)</p>" : ""
         return """
             <table class="field-list">
             <thead><tr><th scope="col">\(say("Field"))</th> <th scope="col">\(say("Sensitivity"))</th></tr></thead>
-            <tbody>\(rows)</tbody></table>
+            <tbody>\(rows)</tbody></table>\(note)
 
             """
     }

@@ -16,6 +16,7 @@ extension Words {
             case .agreements: say("Agreements")
             case .datasets: say("Our datasets")
             case .usage: say("Usage")
+            case .readers: say("Readers")
             }
         return Crumb(title: title, path: "/" + section.rawValue)
     }
@@ -25,6 +26,7 @@ extension Words {
         case "get": say("look up")
         case "scan": say("list and download")
         case "count": say("count")
+        case "match": say("ask yes or no")
         case "watch": say("follow changes")
         case "write": say("change")
         case "add": say("add records")

@@ -26,7 +26,7 @@ struct Dataset: Sendable {
     /// The actions that a request or an offer can have.
     var actions: [String] {
         let optional = ["watch": document["changes"] == true, "probe": document["unique"] != nil]
-        return ["get", "scan", "count", "watch", "write", "add", "probe"].filter { optional[$0] ?? true }
+        return ["match", "get", "scan", "count", "watch", "write", "add", "probe"].filter { optional[$0] ?? true }
     }
 
     func description(in language: Language) -> String? {

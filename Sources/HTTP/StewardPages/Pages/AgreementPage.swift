@@ -55,6 +55,8 @@ struct AgreementPage {
         case .inForce where isReadHere: ""
         case .ended where !isOwner && agreement.state == .approved:
             words.say("If it ended within the last 90 days, ask the providing agency whether it can extend it.")
+        case .inForce where !isOwner && agreement.onlyMatches:
+            words.say("Your system can now ask yes or no. This agreement shows no records.")
         case .inForce where !isOwner: words.say("The data can now be read through the data exchange bus (LGSP).")
         case .suspended where agreement.suspended?.isBySteward != true: words.say("Only the data centre can resume it.")
         default: ""
@@ -82,9 +84,9 @@ struct AgreementPage {
             }
             return "<p class=\"buttons\">\(buttons)</p>\n"
         }
-        guard showsRecords, agreement.system != visit.agency.principal, let system = agreement.systemName else {
-            return ""
-        }
+        guard showsRecords, !agreement.onlyMatches, agreement.system != visit.agency.principal,
+            let system = agreement.systemName
+        else { return "" }
         return Markup.warning(
             words.say(
                 """
@@ -109,6 +111,7 @@ struct AgreementPage {
             (words.say("First day"), agreement.from.map(words.start)),
             (words.say("Last day"), agreement.until.map(words.end) ?? words.say("No last day")),
             (words.say("Daily limit"), agreement.recordsADay.map { words.number(UInt64(clamping: $0)) }),
+            (words.say("Case number"), words.caseRule(agreement.isCaseRequired)),
             (words.say("Official letter"), agreement.reference),
             (words.say("Code"), agreement.code),
         ])
@@ -116,7 +119,9 @@ struct AgreementPage {
     }
 
     private var fields: HTML {
-        if agreement.describesFields { return words.fieldTable(key: agreement.key, agreement.fields) }
+        if agreement.describesFields {
+            return words.fieldTable(key: agreement.key, agreement.fields, actions: agreement.rights)
+        }
         let names: [String] = [words.say("what identifies each record, always given")] + agreement.fieldNames
         return "<p>\(names.joined(separator: "; ").capitalisedFirst)</p>\n"
     }

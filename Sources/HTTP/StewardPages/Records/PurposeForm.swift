@@ -22,6 +22,11 @@ struct PurposeForm {
         return faults
     }
 
+    /// The form after a node has refused to read without a case number.
+    func demandingCase(_ data: FormData) -> WebResponse {
+        page(data, faults: [Fault(input: "case", text: words.say("Your agreement requires a case number. Enter it"))])
+    }
+
     func page(_ data: FormData, faults: [Fault] = []) -> WebResponse {
         let visit = site.visit
         let controls = Controls(data: data, faults: faults, words: words)
@@ -32,10 +37,13 @@ struct PurposeForm {
             purpose. The person concerned can ask who has read it.
             """)
         let isFile = visit.frame.address.path[2].contains(".")
+        let caseLabel =
+            faults.contains { $0.input == "case" } && data["case"].isEmpty
+            ? words.say("Case number") : words.say("Number of the case or letter (optional)")
         let inputs: [HTML] = [
             limit.map { Markup.warning($0.warning) } ?? "",
             controls.privateLine("purpose", words.say("Purpose"), hint: words.say("Your task, in a few words.")),
-            controls.privateLine("case", words.say("Number of the case or letter (optional)")),
+            controls.privateLine("case", caseLabel),
             Controls.hidden("page", "purpose"),
             Controls.button(
                 isFile ? words.say("Download") : words.say("Open the records"), step: "open", style: "primary"),

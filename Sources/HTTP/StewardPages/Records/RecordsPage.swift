@@ -11,11 +11,13 @@ struct RecordsPage {
     private let visit: Visit
     private let request: WebRequest
     private let service: WebService
+    private let counts: CallerCounts
 
-    init(_ visit: Visit, _ request: WebRequest, _ service: WebService) {
+    init(_ visit: Visit, _ request: WebRequest, _ service: WebService, _ counts: CallerCounts) {
         self.visit = visit
         self.request = request
         self.service = service
+        self.counts = counts
     }
 
     private var words: Words { visit.words }
@@ -64,7 +66,10 @@ struct RecordsPage {
         let context = RequestContext(purpose: data["purpose"], caseNumber: data["case"])
         if let limit, await limit.isExceeded(by: query, context) { return refusal(limit.warning) }
         site.context = context
-        return try await show(site, query)
+        do throws(Problem) { return try await show(site, query) } catch {
+            guard error.number == WireError.caseRequired.number else { throw error }
+            return form.demandingCase(data)
+        }
     }
 
     /// The answers of a POST, and the query that it stands for: that of its button, or else its inputs.
@@ -89,7 +94,7 @@ struct RecordsPage {
         {
             return file
         }
-        let browser = await RecordBrowser(dataset, on: site, in: visit.language, as: visit.caller, context)
+        let browser = await RecordBrowser(dataset, on: site, in: visit.language, as: visit.caller, context, counts)
         if let page = try await browser.page(path, query) { return page }
         guard path == ["record"] else { throw .nothingHere }
         return lookup(site, missing: key)

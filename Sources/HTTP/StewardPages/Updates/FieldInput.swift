@@ -16,6 +16,8 @@ struct FieldInput {
     /// Whether it must not be left empty.
     let isRequired: Bool
     let words: HTTPGateway.Words
+    /// The retired codes of its code list.
+    var successors: CodeSuccessors = CodeSuccessors()
 
     var name: String { TypedRecord.input(field.id.rawValue) }
 
@@ -51,8 +53,23 @@ struct FieldInput {
             let hasLines = controls.data[name].contains(Self.lineBreak)
             return controls.privateLine(name, label, hint: hasLines ? words.say("↵ stands for a line break") : hint)
         }
-        let options = all.map { ($0, codes.label(of: $0, in: field.id, inEnglish: words.language == .english)) }
+        var options = all.filter { successors.current(of: $0) == $0 }.map { ($0, self.label(of: $0, codes)) }
+        // A record may keep the retired code that it has.
+        let stored = controls.data[TypedRecord.original(of: name)]
+        if let successor = successor(of: stored, codes) {
+            options.insert((stored, words.say("\(successor), under the retired code \(stored)")), at: 0)
+        }
         return controls.select(name, label, offering([("", words.say("(empty)"))] + options, controls))
+    }
+
+    /// The name and code of a retired code's successor; nil for any other text.
+    func successor(of code: String, _ codes: CodeTable) -> String? {
+        let current = successors.current(of: code)
+        return current == code ? nil : label(of: current, codes)
+    }
+
+    private func label(of code: String, _ codes: CodeTable) -> String {
+        codes.label(of: code, in: field.id, inEnglish: words.language == .english)
     }
 
     /// The choices, and the present text if it is none of them: a browser must be able to send it again.

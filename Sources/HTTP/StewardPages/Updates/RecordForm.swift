@@ -15,10 +15,15 @@ import Tabular
 struct RecordForm {
     private let pages: UpdatePages
     private var data: FormData
+    /// The retired codes by code list.
+    private var successors: [DatasetID: CodeSuccessors] = [:]
 
-    init(_ pages: UpdatePages, _ data: FormData) {
+    init(_ pages: UpdatePages, _ data: FormData) async {
         self.pages = pages
         self.data = data
+        for list in Set(pages.dataset.schema.fields.compactMap(\.codeList)) {
+            successors[list] = await pages.visit.successors(in: list)
+        }
     }
 
     private var words: HTTPGateway.Words { pages.words }
@@ -27,8 +32,10 @@ struct RecordForm {
     private var key: [UInt8] { Hex.decode(data["stored"]) ?? [] }
 
     private var inputs: [FieldInput] {
-        dataset.schema.fields.filter { dataset.writable.contains($0.id) }.map {
-            FieldInput(field: $0, isRequired: $0.required || key.isEmpty && dataset.keyParts.contains($0), words: words)
+        dataset.schema.fields.filter { dataset.writable.contains($0.id) }.map { field in
+            FieldInput(
+                field: field, isRequired: field.required || key.isEmpty && dataset.keyParts.contains(field),
+                words: words, successors: field.codeList.flatMap { successors[$0] } ?? CodeSuccessors())
         }
     }
 
@@ -96,7 +103,10 @@ struct RecordForm {
             let value = codes.withCodes([(field.id, typed ?? .null)], inOwnList: true)[0].1
             var cause = field.broken(by: value, at: .newest)?.text ?? codes.fault(of: value, in: field.id)
             if value == .null, input.isRequired { cause = SchemaRule.required.text }
-            let text = typed == nil ? words.say("This value cannot be read") : cause.map(words.relayed)
+            var text = typed == nil ? words.say("This value cannot be read") : cause.map(words.relayed)
+            if let successor = input.successor(of: value.text ?? "", codes) {
+                text = words.say("This code is retired. Its successor is \(successor)")
+            }
             if let text { faults.append(Fault(input: input.name, text: "\(field.label): \(text)")) }
             row.values.append((field.id, value))
         }

@@ -17,15 +17,19 @@ struct UpdateFlow {
     private let visit: Visit
     private let uploads: UploadResources
     private let waiting: WaitingFiles
+    private let counts: CallerCounts
     private let view: DatasetView
     private let pages: UpdatePages
     private let owner: WaitingFiles.Owner
 
-    init(_ visit: Visit, _ uploads: UploadResources, _ waiting: WaitingFiles) async throws(Problem) {
+    init(
+        _ visit: Visit, _ uploads: UploadResources, _ waiting: WaitingFiles, _ counts: CallerCounts
+    ) async throws(Problem) {
         guard visit.frame.settings.records == .write else { throw .nothingHere }
         self.visit = visit
         self.uploads = uploads
         self.waiting = waiting
+        self.counts = counts
         view = try await visit.caller.viewForImport(visit.frame.address.path[1])
         if !view.description.actions.contains(.write) {
             await visit.caller.client.report(MissingRight(.write), in: view.description.code)
@@ -113,8 +117,9 @@ struct UpdateFlow {
         let permit = try visit.caller.load.file()
         let upload = try upload(sent, shown.answers)
         let chosen = ChangeList(pages, shown).chosen(data)
-        waiting.start(id) { [uploads] in
+        waiting.start(id) { [uploads, counts, dataset = view.description.id] in
             defer { withExtendedLifetime(permit) {} }
+            defer { counts.noteWrite(to: dataset) }
             return await UpdateResult(of: sent, shown, writing: chosen, by: upload, in: uploads)
         }
         return visit.redirect(pages.path(of: id))

@@ -79,6 +79,10 @@ package struct ApprovalNotes {
         case .keysCanBeTried:
             "the key \(key.name) is \(key.sensitivity), and the consumer can find out which keys exist"
         case .personalFields(let fields): "the agreement gives personal data: \(list(fields.map(\.name)))"
+        case .countReveals(let fields):
+            "a count that filters by a field reveals it; to check values, grant match instead: \(list(fields))"
+        case .matchConfirms(let fields):
+            "match shows no field, but confirms a guess, and fewer fields make guessing easier: \(list(fields))"
         case .systemGetsNothing(let system):
             "\(system.code) would get no record: the condition names a missing attribute or a deleted field"
         case .noRecord: "the agreement gives no record at present; check its condition"
@@ -104,6 +108,8 @@ package struct ApprovalNotes {
             "the last agreement, \(code), did not give: \(list(names))"
         case .beyond(let code, .recordsADay): "the last agreement, \(code), had a lower daily limit"
         case .beyond(let code, .systems): "the last agreement, \(code), was for one system alone"
+        case .beyond(let code, .caseRequired): "the last agreement, \(code), required a case number"
+        case .beyond(let code, .questions): "the last agreement, \(code), required further fields in each question"
         case .termIsOver: "its term is over, so it grants nothing"
         case .paused: "an approval ends no pause; pause --cancel does"
         }
@@ -133,6 +139,7 @@ package struct ApprovalNotes {
     }
 
     private static func list(_ names: [String]) -> String { names.joined(separator: ", ") }
+    private static func list(_ fields: [SeenField]) -> String { list(fields.map(\.name)) }
 
     /// Empty if they cannot be read.
     private func fieldNames(of dataset: String) async -> [String] {

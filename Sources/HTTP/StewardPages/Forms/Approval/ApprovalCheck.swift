@@ -25,7 +25,7 @@ struct ApprovalCheck {
         let reaches: [Reach] = await Reach.all(of: preview, in: records)
         let sampled: Reach? = after.reads ? reaches.first(where: { ($0.count ?? 0) > 0 }) : nil
         let showsSample: Bool = answers.data["step"] == "sample"
-        var parts: [HTML] = [words.fieldTable(key: after.key, after.fields)]
+        var parts: [HTML] = [words.fieldTable(key: after.key, after.fields, actions: after.rights)]
         parts.append(await facts(reaches))
         let warnings = ApprovalWarning.all(
             of: preview, asked: before.actions, datasetFields: records.schema.fields.map(\.name),
@@ -53,6 +53,9 @@ struct ApprovalCheck {
         let amount: String =
             reaches.count == 1 && !differs(reaches)
             ? reaches[0].amount(of: records.total, words) : words.say("different records for each system")
+        if after.onlyMatches {
+            return words.say("\(consumer) can then ask yes or no about \(amount) in “\(after.datasetName)”, by giving:")
+        }
         return words.say("\(consumer) will have access to \(amount) in “\(after.datasetName)”, with these fields:")
     }
 
@@ -77,7 +80,10 @@ struct ApprovalCheck {
         let last: String = after.until.map { words.end($0) } ?? words.say("No last day")
         add(words.say("Last day"), "\(last)")
         if let limit = after.recordsADay { add(words.say("Daily limit"), "\(words.number(UInt64(clamping: limit)))") }
-        if !withheldFields.isEmpty { add(words.say("Fields not given"), "\(isolated: records.titles(withheldFields))") }
+        if let rule = words.caseRule(after.isCaseRequired) { add(words.say("Case number"), "\(rule)") }
+        if !withheldFields.isEmpty, !after.onlyMatches {
+            add(words.say("Fields not given"), "\(isolated: records.titles(withheldFields))")
+        }
         if !refusedActions.isEmpty { add(words.say("Not allowed"), "\(words.actions(refusedActions))") }
         var held: [HTML] = []
         let others = preview.otherGrants + suspended
@@ -124,6 +130,16 @@ struct ApprovalCheck {
         case .personalFields(let fields):
             let titles = records.titles(fields.map(\.name))
             return words.say("You give personal data: \(titles).")
+        case .countReveals(let fields):
+            let (titles, match) = (records.titles(fields.map(\.name)), words.action("match"))
+            return words.say(
+                """
+                A count that filters by a field reveals it in a few requests. If they only need to check values, \
+                “\(match)” is safer. Counts reveal: \(titles).
+                """)
+        case .matchConfirms(let fields):
+            let titles = fields.map(\.title).joined(separator: ", ")
+            return words.say("They see no field, but a yes confirms personal data that they know or guess: \(titles).")
         case .systemGetsNothing(let system): return sentence(.systemsGetNothing([system]), reaches)
         case .noRecord: return words.say("This gives no record at present. Check the conditions.")
         case .systemsGetNothing(let systems):
@@ -168,6 +184,10 @@ struct ApprovalCheck {
         case .beyond(let code, .recordsADay):
             return words.say("Their last agreement, \(code), had a lower daily limit.")
         case .beyond(let code, .systems): return words.say("Their last agreement, \(code), was for one system alone.")
+        case .beyond(let code, .caseRequired):
+            return words.say("Their last agreement, \(code), required a case number.")
+        case .beyond(let code, .questions):
+            return words.say("Their last agreement, \(code), required further fields in each question.")
         case .termIsOver: return words.say("The last day has passed. The other agency must send a new request.")
         case .paused: return words.say("An approval ends no pause.")
         }

@@ -63,20 +63,27 @@ struct ApprovalForm: Form {
                 come back.
                 """)
         let selection: HTML = await conditions.questions(controls, existing: agreement.condition)
+        let fieldsHint =
+            agreement.matches
+            ? say("Each question must give all ticked fields. Fewer fields make guessing easier.")
+            : say("Untick those that you do not give.")
+        let limitHint =
+            agreement.matches
+            ? words.questionsAreLimited
+            : say("The most records with personal data that they may read in a day. Empty means no limit.")
         let parts: [HTML] = [
             resumes && obstacle == nil ? subject.state : "",
             "<p>\(lead)</p>\n",
             Markup.quotation(agreement.purpose, headed: say("Purpose, in their words")),
             controls.fields(
-                say("Which fields?"), hint: say("Untick those that you do not give."), key: agreement.key,
-                agreement.fields),
+                say("Which fields?"), hint: fieldsHint, key: agreement.key, agreement.fields,
+                actions: agreement.rights),
             selection,
             actions(controls),
             controls.day("until", lastDay == nil ? say("Last day (optional)") : say("Last day")),
-            controls.line(
-                "limit", say("Daily limit"),
-                hint: say("The most records with personal data that they may read in a day. Empty means no limit."),
-                isBrief: true),
+            controls.line("limit", say("Daily limit"), hint: limitHint, isBrief: true),
+            // An approval cannot drop the rule.
+            agreement.isCaseRequired ? Markup.facts([(say("Case number"), words.caseRule(true))]) : controls.caseRule(),
             controls.paragraph("reason", say("Reason, if you give less"), hint: say("The other agency will read it.")),
         ]
         return "\(parts)"
@@ -105,6 +112,7 @@ struct ApprovalForm: Form {
         if let limit = answers.limit(atMost: agreement.recordsADay), limit != agreement.recordsADay {
             answers.set(.recordsADay, .int(limit))
         }
+        answers.takeCaseRule()
         let missing: String? = answers.request == unnarrowed ? nil : say("Enter the reason why you give less")
         if resumes, missing != nil { answers.set(.lift, true) }
         answers.takeText(.reason, missing: missing)

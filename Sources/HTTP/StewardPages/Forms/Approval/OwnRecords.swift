@@ -93,11 +93,13 @@ struct OwnRecords: Sendable {
 
     // MARK: Codes
 
-    /// The codes to offer for a field: its whole list if that is short, else those that the records have.
+    /// The current codes to offer for a field: its whole list if that is short, else those that the records have.
     func codes(of field: FieldDefinition) async -> (codes: [String], isWholeList: Bool) {
         guard let list = field.codeList else { return ([], false) }
         if let all = await first(Self.wholeListCodes + 1, of: list, fields: []), all.count <= Self.wholeListCodes {
-            return (all.map { String(decoding: $0.key, as: UTF8.self) }, true)
+            let successors = await visit.successors(in: list)
+            let codes = all.map { String(decoding: $0.key, as: UTF8.self) }
+            return (codes.filter { successors.current(of: $0) == $0 }, true)
         }
         let groups: [KhoGroup] = await counts([""], by: field.name)[0]?.groups ?? []
         return (Array(groups.compactMap { $0.value.text }.prefix(Self.offeredCodes)), false)
@@ -115,18 +117,28 @@ struct OwnRecords: Sendable {
         }
     }
 
+    /// A retired code has the name of its successor.
     private func names(of codes: [String], in list: DatasetID?) async -> [String: String] {
         let client: KhoClient = visit.caller.client
-        let keys: [[UInt8]] = codes.map { Array($0.utf8) }.filter { (1...Limits.recordKeyBytes).contains($0.count) }
-        guard let list, !keys.isEmpty, let described = try? await client.describe(list),
-            let name = described.schema.fields.filter({ $0.sensitivity < .personal }).nameField(),
+        guard let list, !codes.isEmpty, let described = try? await client.describe(list) else { return [:] }
+        let families = Dictionary(grouping: codes) { described.summary?.successors.current(of: $0) ?? $0 }
+        let keys = families.keys.map { Array($0.utf8) }.filter { (1...Limits.recordKeyBytes).contains($0.count) }
+        guard !keys.isEmpty, let name = described.schema.fields.filter({ $0.sensitivity < .personal }).nameField(),
             let found = try? await client.multiGet(keys, from: list, options([name.id]))
         else { return [:] }
         var names: [String: String] = [:]
         for case let record? in found.value {
-            names[String(decoding: record.key, as: UTF8.self)] = record[name.id]?.text
+            let family = families[String(decoding: record.key, as: UTF8.self)] ?? []
+            for code in family { names[code] = record[name.id]?.text }
         }
         return names
+    }
+}
+
+extension Visit {
+    /// The retired codes of a code list; none if the steward cannot read it.
+    func successors(in list: DatasetID) async -> CodeSuccessors {
+        (try? await caller.client.describe(list))?.summary?.successors ?? CodeSuccessors()
     }
 }
 

@@ -36,7 +36,7 @@ struct OfferForm: Form {
         if groups.count == 1 { data["group"] = groups[0].text("code") }
         if attributes.count == 1 { data["attribute"] = attributes[0] }
         data[all: "field"] = dataset.fields.map(\.name)
-        data[all: "action"] = dataset.actions.filter { !SeenAgreement.writing.contains($0) }
+        data[all: "action"] = dataset.actions.filter { $0 != "match" && !SeenAgreement.writing.contains($0) }
         return data
     }
 
@@ -62,7 +62,9 @@ struct OfferForm: Form {
             controls.day("until", say("Last day (optional)")),
             controls.line(
                 "limit", say("Daily limit"),
-                hint: say("The most records with personal data that each member may read in a day."), isBrief: true),
+                hint: say("The most records with personal data that each member may read in a day.") + " "
+                    + words.questionsAreLimited, isBrief: true),
+            controls.caseRule(),
         ]
         return "\(parts)"
     }
@@ -102,6 +104,7 @@ struct OfferForm: Form {
         answers.takeText(.reference)
         if let day = answers.day("until") { answers.set(.until, day: day) }
         if let limit = answers.limit(atMost: nil) { answers.set(.recordsADay, .int(limit)) }
+        answers.takeCaseRule()
     }
 
     private func ownRows(_ answers: inout Answers) -> [Condition.Node] {

@@ -96,9 +96,16 @@ struct Answers: Sendable {
         return names
     }
 
-    /// The daily limit; nil if the answer is faulty, or is empty where there is no limit yet.
+    /// Takes the box of `Controls.caseRule`.
+    mutating func takeCaseRule() { if !data["caseRequired"].isEmpty { set(.caseRequired, true) } }
+
+    /// The daily limit; nil if the answer is faulty, or is empty where there is no limit yet. `match` needs one.
     mutating func limit(atMost current: Int64?) -> Int64? {
-        if data["limit"].isEmpty, current == nil { return nil }
+        if data["limit"].isEmpty, current == nil {
+            let match = words.action("match")
+            if data[all: "action"].contains("match") { fail("limit", words.say("“\(match)” needs a daily limit")) }
+            return nil
+        }
         let highest = current ?? Int64(UInt32.max)
         if let limit = Typed.whole(data["limit"]), (1...highest).contains(limit) { return limit }
         let most = words.number(UInt64(clamping: highest))
@@ -109,6 +116,7 @@ struct Answers: Sendable {
 
 extension Words {
     var noDay: String { say("Enter a real day as day/month/year, such as 31/12/2027") }
+    var questionsAreLimited: String { say("Questions of yes or no need a limit, and each counts as one record.") }
 }
 
 extension StewardVerb.Member {
@@ -122,7 +130,7 @@ extension StewardVerb.Member {
         case .actions: "action"
         case .condition: "conditions"
         case .recordsADay: "limit"
-        case .purpose, .reference, .reason, .from, .until: rawValue
+        case .purpose, .reference, .reason, .from, .until, .caseRequired: rawValue
         default: nil
         }
     }

@@ -79,14 +79,14 @@ struct Controls: Sendable {
     }
 
     /// A box for each field, below that of the key, which cannot be unticked.
-    func fields(_ legend: String, hint: String, key: SeenField, _ fields: [SeenField]) -> HTML {
+    func fields(_ legend: String, hint: String, key: SeenField, _ fields: [SeenField], actions: [String] = []) -> HTML {
         func label(_ field: SeenField) -> HTML {
             "\(isolated: field.title) \(words.tag(sensitivity: field.sensitivity))"
         }
         let boxes: HTML = choices("field", fields.map { Choice(value: $0.name, label: label($0)) })
         let content: HTML = """
             <label class="choice"><input type="checkbox" checked disabled> \
-            <span>\(label(key)) <small>\(words.say("identifies each record, always given"))</small></span></label>
+            <span>\(label(key)) <small>\(words.keyNote(actions))</small></span></label>
             \(boxes)
             """
         return group("field", legend, hint: hint, content)
@@ -99,11 +99,19 @@ struct Controls: Sendable {
         return group("action", legend, hint: hint, choices("action", boxes))
     }
 
+    /// The box by which an agreement requires a case number.
+    func caseRule() -> HTML {
+        let label = words.say("Require a case number for personal data and questions")
+        let box = choices("caseRequired", [Choice(value: "yes", label: "\(label)")])
+        return group("caseRequired", words.say("Case number"), box)
+    }
+
     private func meaning(of action: String) -> String {
         switch action {
         case "get": words.say("one record at a time, by what identifies it")
         case "scan": words.say("search, and keep a copy of all records")
-        case "count": words.say("how many records match a question")
+        case "count": words.say("how many records meet a filter; this can reveal the value of every ticked field")
+        case "match": words.say("the system gives all these values, and learns only whether they fit")
         case "watch": words.say("keep a copy up to date")
         case "write": words.say("overwrite the owner's data")
         case "add": words.say("with these fields alone; the others stay empty")
