@@ -19,7 +19,9 @@ extension OpenAPIDocument {
 
     static var tooManyResponse: Document {
         [
-            "description": "KHO-4001: too many requests at a time. KHO-4002: the agreement's daily limit is reached",
+            "description": .string(
+                "KHO-4001: too many requests at a time. KHO-4002: the agreement's daily limit is reached. "
+                    + "KHO-4004: too many questions about this key were answered with no today"),
             "headers": ["Retry-After": ["description": "Seconds to wait", "schema": ["type": "integer"]]],
             "content": ["application/problem+json": ["schema": reference("Problem")]],
         ]

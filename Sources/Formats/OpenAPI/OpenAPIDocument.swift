@@ -23,10 +23,12 @@ package struct OpenAPIDocument: Sendable {
         package var changes: Bool
         /// The reader may wait for a change.
         package var wait: Bool
+        /// The reader may ask whether a record has some values.
+        package var match: Bool
 
         package init(
             get: Bool = true, scan: Bool = true, count: Bool = true, write: Bool = true, changes: Bool = false,
-            wait: Bool = true
+            wait: Bool = true, match: Bool = false
         ) {
             self.get = get
             self.scan = scan
@@ -34,6 +36,7 @@ package struct OpenAPIDocument: Sendable {
             self.write = write
             self.changes = changes
             self.wait = wait
+            self.match = match
         }
     }
 
@@ -152,6 +155,7 @@ package struct OpenAPIDocument: Sendable {
         ]
         schemas += querySchemas(edition) + postedQuerySchemas(edition)
         if actions.changes { schemas += Self.changeSchemas }
+        if actions.match { schemas += Self.matchSchemas }
         if actions.write {
             let written = Document.object(fields.map { .init($0.name, values.written($0)) })
             schemas.append(

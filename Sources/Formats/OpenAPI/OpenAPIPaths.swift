@@ -27,6 +27,7 @@ extension OpenAPIDocument {
         }
         if actions.scan || actions.get { paths.append(.init("\(base)/query", ["post": query])) }
         if actions.count { paths.append(.init("\(base)/count", count)) }
+        if actions.match { paths.append(.init("\(base)/match", ["post": Self.match])) }
         if actions.changes { paths.append(.init("\(base)/changes", ["get": changes])) }
         if actions.write { paths.append(.init("\(base)/files", ["post": Self.upload])) }
         return paths

@@ -24,8 +24,8 @@ package struct OpenAPIService: Sendable {
     /// read it, and it stays true when the catalogue changes.
     package init(url: String, tokenHeader: String?) {
         let any = Part(
-            code: Part.anyCode, name: "", keyName: "The record's key", fields: [], actions: .init(changes: true),
-            url: url)
+            code: Part.anyCode, name: "", keyName: "The record's key", fields: [],
+            actions: .init(changes: true, match: true), url: url)
         self.init(datasets: [any], url: url, tokenHeader: tokenHeader)
     }
 

@@ -82,6 +82,7 @@ extension OpenAPIStewardship {
             "keySensitivity": text, "fieldDetails": list(of: "ListedField"), "someRecords": truth, "refused": truth,
             "ownerSuspendedToo": truth, "extended": one("Stamp"), "extendable": truth, "seen": seen,
             "successor": text, "consumerGroup": text, "groupName": text, "members": list(of: "GroupMember"),
+            "caseRequired": truth,
         ]
         let stamp: Document = [
             "act": text, "at": time, "by": described("AGENCY/SYSTEM"), "as": described("steward or administrator"),
@@ -116,6 +117,7 @@ extension OpenAPIStewardship {
         let source: Document = [
             "class": text, "agreement": text, "consumer": text, "consumerAgency": text, "where": text, "from": time,
             "until": time, "recordsADay": number, "inForce": truth, "consumerGroup": text, "groupName": text,
+            "caseRequired": truth,
         ]
         return [
             object("Preview", ["kind": text, "code": text, "effect": text, "level": number], details),

@@ -132,7 +132,9 @@ struct OpenAPIStewardship {
     private static func schema(of member: StewardVerb.Member) -> Document {
         switch member {
         case .code, .dataset, .purpose: text
-        case .actions, .fields: texts
+        case .fields: texts
+        case .actions:
+            ["type": "array", "items": text, "description": "get, scan, count, watch, match, write, add, probe"]
         case .also: ["type": "array", "items": text, "description": "Further agreements. All are extended, or none"]
         case .consumer: described("AGENCY/SYSTEM")
         case .consumerAgency: described("Instead of consumer: all systems of this agency")
@@ -142,6 +144,7 @@ struct OpenAPIStewardship {
         case .condition: described("A condition as in SQL")
         case .from, .until: described("A day in Vietnam such as 2027-12-31, which is included, or a time")
         case .recordsADay: ["type": "integer", "format": "int64", "minimum": 1, "maximum": .int(Int64(UInt32.max))]
+        case .caseRequired: ["type": "boolean", "description": "Personal data and match need the header Kho-Case"]
         case .reference: described("The number of a letter")
         case .reason: ["type": "string", "minLength": 1, "maxLength": .int(Int64(Limits.reasonBytes))]
         case .seen: described("For the owner: the `seen` that it has read. Refused if the object has changed since")

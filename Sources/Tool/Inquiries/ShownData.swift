@@ -21,9 +21,14 @@ package struct ShownData {
         var system: String?
         var fields: [String]
         var purpose: String?
+        /// False if the purpose is only that of the agreement.
+        var isStated: Bool = true
+        /// `yes` or `no`, if somebody asked whether the fields have certain values.
+        var answer: String?
 
         fileprivate var order: [String] {
             [CalendarDate(day: day).text, dataset, agency ?? "", system ?? "", purpose ?? ""] + fields
+                + [isStated ? "1" : "0", answer ?? ""]
         }
     }
 
@@ -87,7 +92,9 @@ package struct ShownData {
             if path.count == 2, let agency = names[path[0]] {
                 (entry.agency, entry.system) = (agency, names[path.joined(separator: "/")] ?? path[1])
                 entry.purpose = row["purpose"]?.string
+                entry.isStated = entry.purpose == nil || row["stated"] != false
             }
+            if row["operation"] == "MATCH" { entry.answer = row["selection"]?["answer"]?.string }
             found.insert(entry)
         }
     }
@@ -138,8 +145,13 @@ package struct ShownData {
             ReportSection(
                 title: title, notes: [scope],
                 columns: ["day", "agency", "system", "dataset", "personal fields", "purpose"],
-                rows: entries.filter { $0.isShown == isShown }.map(\.cells))
+                rows: entries.filter { $0.isShown == isShown && $0.answer == nil }.map(\.cells))
         }
+        let questions = ReportSection(
+            title: "Yes-or-no questions",
+            notes: ["The agency gave a value for each of these fields, and was told only whether all match.", scope],
+            columns: ["day", "agency", "system", "dataset", "fields", "purpose", "answer"],
+            rows: entries.compactMap { entry in entry.answer.map { entry.cells + [.message(.word($0))] } })
         var gaps: [Message] = unsearched.map {
             "The log of the node \($0) could not be searched in full, so reads may be missing."
         }
@@ -159,7 +171,7 @@ package struct ShownData {
             title: "Who was shown a person's data", time: time, logIndex: nil, notes: notes,
             sections: [
                 section("Data that was shown", isShown: true), section("Searches and counts", isShown: false),
-            ]
+            ] + (questions.isEmpty ? [] : [questions])
         ).lacking(Completeness(gaps, causes: search.causes + causes, remedy: search.remedy ?? remedy))
     }
 
@@ -173,7 +185,8 @@ package struct ShownData {
         ]
         return Report(
             schema: "kho.disclosure.person/1", body: .object(members + gaps.members), rows: "lines",
-            columns: ["day", "shown", "agency", "system", "dataset", "fields", "purpose"].map { .named($0, $0) })
+            columns: ["day", "shown", "agency", "system", "dataset", "fields", "purpose", "stated", "answer"]
+                .map { .named($0, $0) })
     }
 }
 
@@ -182,7 +195,7 @@ extension ShownData.Entry {
         [
             .day(CalendarDate(day: day)), agency.map(ReportCell.text) ?? .message(.word("another agency")),
             system.map(ReportCell.text) ?? .empty, .text(dataset), .text(fields.joined(separator: ", ")),
-            purpose.map(ReportCell.text) ?? .empty,
+            purpose.map { isStated ? .text($0) : .message("not stated; the agreement says \"\($0)\"") } ?? .empty,
         ]
     }
 
@@ -191,7 +204,7 @@ extension ShownData.Entry {
         return [
             "day": .string(CalendarDate(day: day).text), "shown": .bool(isShown), "agency": text(agency),
             "system": text(system), "dataset": .string(dataset), "fields": .array(fields.map(Document.string)),
-            "purpose": text(purpose),
+            "purpose": text(purpose), "stated": purpose == nil ? .null : .bool(isStated), "answer": text(answer),
         ]
     }
 }

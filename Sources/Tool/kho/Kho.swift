@@ -44,9 +44,9 @@ struct Kho: ParsableCommand {
         ]),
         ("Clerks'", [
             ("catalogue", CatalogueCommand.self), ("get", GetCommand.self), ("scan", ScanCommand.self),
-            ("count", CountCommand.self), ("import", ImportCommand.self), ("export", ExportCommand.self),
-            ("put", PutCommand.self), ("update", UpdateCommand.self), ("delete", DeleteCommand.self),
-            ("watch", WatchCommand.self), ("person", PersonCommand.self),
+            ("count", CountCommand.self), ("match", MatchCommand.self), ("import", ImportCommand.self),
+            ("export", ExportCommand.self), ("put", PutCommand.self), ("update", UpdateCommand.self),
+            ("delete", DeleteCommand.self), ("watch", WatchCommand.self), ("person", PersonCommand.self),
         ]),
         ("Stewards'", [
             ("agreement", AgreementCommand.self), ("dataset", DatasetCommand.self), ("report", ReportCommand.self),

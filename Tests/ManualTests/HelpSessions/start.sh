@@ -6,6 +6,7 @@ examples put
 examples update
 examples scan
 examples count
+examples match 0 0 2
 examples import
 examples export
 examples watch

@@ -170,6 +170,25 @@ import Testing
         #expect(empty.sections.map(\.notes.count) == [1, 1])
     }
 
+    @Test func aQuestionHasItsAnswerAndAnUnstatedPurposeIsMarked() throws {
+        var shown = try shown([("a/app", "thuế")])
+        shown.take(
+            ["yes", "no", "no"].map {
+                [
+                    "time": "2026-11-30T17:00:00.000Z", "event": "asked", "operation": "MATCH", "dataset": "people",
+                    "principal": "consumer/a/app", "fields": ["born"], "selection": ["answer": .string($0)],
+                    "purpose": "trợ cấp", "stated": false,
+                ]
+            })
+        let lines = shown.report(gaps: []).body["lines"]?.array ?? []
+        #expect(lines.map { $0["answer"] } == [Document.null, "no", "yes"])
+        #expect(lines.map { $0["stated"]?.bool } == [true, false, false])
+        let answer = shown.document(period: (nil, nil), unsearched: [], isOfCopy: false, at: 0)
+        #expect(answer.sections.map { $0.groups[0].rows.count } == [1, 0, 2])
+        #expect(answer.text(in: english).contains(#"not stated; the agreement says "trợ cấp""#))
+        #expect(answer.text(in: Localization(.vietnamese)).contains(#"không nêu; thỏa thuận ghi "trợ cấp""#))
+    }
+
     @Test func unnamedAndDeletedAgenciesCannotBeToldApartOrCounted() throws {
         let one = try shown([("a/app", "thuế"), ("y/app", "điều tra")])
         let many = try shown([("z/other", "x"), ("gone/app", "y"), ("y/app", "z"), ("a/app", "thuế")])

@@ -41,6 +41,12 @@ extension ErrorGuide {
             hint: "repeat the command in a minute",
             overHTTP: "Wait as many seconds as Retry-After says, then send the request again."),
         Entry(
+            4004, "too many questions about this key were answered with no today",
+            causes: ["Five questions about this key got a no today under your agreement, which limits guessing."],
+            remedies: ["Wait for midnight in Vietnam, or ask the dataset's owner to check the values."],
+            hint: "repeat the command after midnight in Vietnam; other keys are still answered",
+            overHTTP: "Wait for midnight in Vietnam, as Retry-After says. Other keys are still answered."),
+        Entry(
             5001, "the node cannot reach enough of the cluster to answer",
             causes: [
                 "Fewer than a majority of the storage nodes run.",

@@ -285,5 +285,10 @@ extension ErrorGuide {
                 "The export has taken an hour, or has read nothing for two minutes.",
             ],
             remedies: ["Repeat the export."], hint: "repeat the command", overHTTP: "Download the file again."),
+        Entry(
+            3015, "the agreement requires a case number",
+            causes: ["The agreement has `caseRequired`, and a request for personal data or a match names no case."],
+            remedies: ["Give the case number with `--case`."], hint: "the same command with --case NUMBER",
+            overHTTP: "Send the case number in the header field Kho-Case."),
     ]
 }

@@ -163,6 +163,10 @@ extension Problem {
                 detail =
                     "ask for fewer keys or without personal fields, wait for midnight in Vietnam (Retry-After), "
                     + "or ask the dataset's owner to raise recordsADay of the agreement"
+            } else if error.number == WireError.keyStopped.number {
+                detail = "wait for midnight in Vietnam (Retry-After); other keys are still answered"
+            } else if error.number == WireError.caseRequired.number {
+                detail = "send the case number in the header field Kho-Case"
             } else if error.number == WireError.duplicate.number {
                 detail = "give the field another value, or change the record that has this one; nothing was written"
             } else if let end = error.endOfPause {

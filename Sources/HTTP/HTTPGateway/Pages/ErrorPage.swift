@@ -6,7 +6,10 @@ import Wire
 enum ErrorPage {
     /// The page of this number; nil if there is no such error.
     static func page(_ number: String) -> WebResponse? {
-        let later: [WireError] = [.paused, .limitReached, .noChanges, .noIndex, .duplicate, .catalogueChanged, .closed]
+        let later: [WireError] = [
+            .paused, .limitReached, .noChanges, .noIndex, .duplicate, .catalogueChanged, .closed, .caseRequired,
+            .keyStopped,
+        ]
         let errors = ErrorCode.allCases.map { WireError($0) } + later
         guard let error = errors.first(where: { "\($0.number)" == number }),
             let advice = ErrorGuide.entry(error.number)?.overHTTP

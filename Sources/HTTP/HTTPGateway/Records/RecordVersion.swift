@@ -2,7 +2,8 @@ import Core
 import KhoClient
 import Records
 
-/// The version of a record that its reader sees whole, as an entity tag: the log index of its last change.
+/// The version of a record that its reader sees whole, as an entity tag: the log index of its last change. A writer
+/// that sees only some records has an opaque number in its place, and such a record counts as older than the schema.
 ///
 /// A record reads otherwise once a field of its dataset is added, renamed or deleted. So a record that is older than
 /// the schema has the schema's version before the 14 digits of its index. The tag stays one number of 63 bits, which is
@@ -22,9 +23,9 @@ struct RecordVersion: Equatable, Sendable {
     /// The version of a record that was just written.
     init(_ index: LogIndex) { self.index = index }
 
-    /// Returns nil where something of the record is hidden: it would tell that the hidden part was changed.
+    /// Returns nil where the node gives no version: it would tell that a hidden part was changed.
     init?(_ record: RawSpan, shownAs today: Schema) {
-        guard let view = try? RecordView(record), view.flags & RecordLayout.flagFiltered == 0 else { return nil }
+        guard let view = try? RecordView(record), view.modifiedAt.rawValue != 0 else { return nil }
         index = view.modifiedAt
         if view.schemaVersion != today.version { schema = 1 + today.version % Self.schemas }
     }

@@ -10,6 +10,7 @@ package enum Route: Equatable, Sendable {
     case record(String, key: String)
     case count(String)
     case query(String)
+    case match(String)
     case changes(String)
     case batch
     case serviceOpenAPI
@@ -40,6 +41,7 @@ package enum Route: Equatable, Sendable {
             case "" where target.query.contains(where: { $0.name == "after" }): self = .records(dataset)
             case "count": self = .count(dataset)
             case "query": self = .query(dataset)
+            case "match": self = .match(dataset)
             case "changes": self = .changes(dataset)
             case "files": self = .files(dataset)
             default:
@@ -68,7 +70,7 @@ package enum Route: Equatable, Sendable {
         case .datasets, .dataset, .openAPI, .serviceOpenAPI, .records, .changes: [.GET]
         case .file, .count: [.GET, .POST]
         case .record: [.GET, .PUT, .PATCH, .DELETE]
-        case .query, .batch, .files: [.POST]
+        case .query, .match, .batch, .files: [.POST]
         case let .stewardship(route): route.methods
         }
     }
@@ -92,7 +94,7 @@ package enum Route: Equatable, Sendable {
         case .datasets, .batch, .serviceOpenAPI: ""
         case let .stewardship(route): route.dataset
         case let .dataset(code), let .openAPI(code), let .records(code), let .file(code, _), let .record(code, _),
-            let .count(code), let .query(code), let .files(code), let .changes(code):
+            let .count(code), let .query(code), let .match(code), let .files(code), let .changes(code):
             code
         }
     }

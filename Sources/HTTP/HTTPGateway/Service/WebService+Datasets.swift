@@ -79,7 +79,7 @@ extension JSONText {
         beginArray()
         let actions: [(DatasetActions, String)] = [
             (.get, "get"), (.scan, "scan"), (.count, "count"), (.watch, "watch"), (.export, "export"),
-            (.write, "write"), (.probe, "probe"),
+            (.write, "write"), (.probe, "probe"), (.match, "match"),
         ]
         for (action, name) in actions where dataset.actions.contains(action) { string(name) }
         endArray()

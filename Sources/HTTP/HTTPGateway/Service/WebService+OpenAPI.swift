@@ -40,7 +40,7 @@ extension WebService {
                 get: dataset.actions.contains(.get), scan: dataset.actions.contains(.scan),
                 count: dataset.actions.contains(.count), write: dataset.actions.contains(.write),
                 changes: dataset.summary?.keepsChanges == true && dataset.actions.isSuperset(of: [.watch, .scan]),
-                wait: tokenHeader != nil),
+                wait: tokenHeader != nil, match: dataset.actions.contains(.match)),
             url: url, tokenHeader: tokenHeader)
     }
 

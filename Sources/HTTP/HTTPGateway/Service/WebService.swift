@@ -46,10 +46,11 @@ package final class WebService: Responder {
         self.log = log
     }
 
-    /// Single records and pages of records. Files, web pages and large bodies are not.
+    /// Single records, pages of records and questions. Files, web pages and large bodies are not.
     package func isShort(_ request: WebRequest) -> Bool {
         let path = base.local(request.target).path
-        return path.count >= 4 && path[0] == "v1" && (path[3] == "records" || path[3] == "query")
+        return path.count >= 4 && path[0] == "v1"
+            && (path[3] == "records" || path[3] == "query" || path[3] == "match")
             && request.body.readableBytes <= Self.shortBodyBytes
     }
 
@@ -123,6 +124,7 @@ package final class WebService: Responder {
         case let .record(code, key) where method == .GET: try await record(code, key, request, caller)
         case let .count(code): try await count(code, request, caller)
         case let .query(code): try await query(code, request, caller)
+        case let .match(code): try await match(code, request, caller)
         case let .changes(code): try await changes(code, request, caller)
         case let .record(code, key): try await write(code, key, method, request, caller)
         case .serviceOpenAPI: try await openAPI(request, caller)

@@ -22,6 +22,7 @@ struct ActionExplanation {
         _ whole: Document, principal: Principal, dataset: Dataset, key: [UInt8]?, in view: borrowing ReadView
     ) throws(StoreError) -> Document {
         let plan = AccessPlan.compile(for: principal, dataset: dataset, in: view.catalogue, at: view.state.time)
+        let action = deciding(in: plan)
         // What a record allows can be said of one that is there.
         var allowed: FieldMask?
         if let key, whole["record"] != "absent", action != .probe {
@@ -36,11 +37,14 @@ struct ActionExplanation {
         return .object(members)
     }
 
+    /// The owner may match whatever it may get.
+    private func deciding(in plan: AccessPlan) -> Actions { action == .match && plan.isOwner ? .get : action }
+
     private func row(
         _ field: FieldDefinition, _ plan: AccessPlan, _ dataset: Dataset, _ catalogue: Catalogue, _ allowed: FieldMask?
     ) -> Document {
         func covers(_ grant: AccessPlan.Grant) -> Bool {
-            grant.actions.contains(action) && grant.fields.contains(field.id)
+            grant.actions.contains(deciding(in: plan)) && grant.fields.contains(field.id)
         }
         let grants = plan.grants.filter(covers)
         let access: String

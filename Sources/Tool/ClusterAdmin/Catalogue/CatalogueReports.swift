@@ -47,15 +47,23 @@ package enum CatalogueReports {
             return "\nwith the index " + indexLine(fields: fields ?? [], unique: unique ?? [])
         }
         let builds = indexes.isEmpty ? "" : indexes.joined() + "\nkho index list \(text("code")) shows whether they are built"
+        let retired = successors(of: document).map { "\nsuccessors of retired codes: \($0)" } ?? ""
         var report = Report(
             schema: "kho.dataset/1", body: document, rows: "fields",
             columns: [
                 .init("FIELD", "name"), .init("KIND", "kind"), .init("REQUIRED", "required"), .init("SENSITIVITY", "sensitivity"),
                 .init("CODE LIST", "codeList"), .init("TITLE", "title"),
             ],
-            heading: "\(text("code"))  \(text("name"))  owner \(text("owner")), class \(text("class")), \(text("kind")), key \(text("key"))\(title)\(changes)\(care)\(builds)")
+            heading: "\(text("code"))  \(text("name"))  owner \(text("owner")), class \(text("class")), \(text("kind")), key \(text("key"))\(title)\(changes)\(care)\(builds)\(retired)")
         report.lines = { StewardshipLines(object: document, localization: $0).history }
         return report
+    }
+
+    /// The first successors of a code list, and their number if there are more; nil if it has none.
+    static func successors(of dataset: Document) -> String? {
+        guard let pairs = dataset["successors"]?.members, !pairs.isEmpty else { return nil }
+        let first = pairs.prefix(3).map { "\($0.name) → \($0.value.string ?? "")" }
+        return (first + (pairs.count > first.count ? ["… (\(pairs.count))"] : [])).joined(separator: ", ")
     }
 
     /// What changes did: `{kind, code, effect, index}` each, with `place` where it came from a file.

@@ -71,6 +71,7 @@ package struct Grants {
         if let limit = agreement.recordsADay {
             lines.append("at most \(HumanText.grouped(limit)) records with personal data a day")
         }
+        if agreement.document["caseRequired"] == true { lines.append("personal data and match need a case number") }
         if agreement.reads, agreement.describesFields { lines.append("the key \(agreement.key.name) is always given") }
         return lines
     }

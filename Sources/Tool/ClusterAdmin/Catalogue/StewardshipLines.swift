@@ -40,6 +40,7 @@ struct StewardshipLines {
             ("purpose", seen.purpose), ("reference", seen.reference), ("valid from", period.from),
             ("valid until", period.until),
             ("records a day", seen.recordsADay.map { localization.number(HumanText.grouped($0)) }),
+            ("case number required", object["caseRequired"] == true ? localization.yes : nil),
             ("state", state.map(localization.word)),
             ("in force", seen.isInForce.map { $0 ? localization.yes : localization.no }),
         ]

@@ -8,7 +8,7 @@ import Localization
 package enum VisibleDatasets {
     private static let actions: [(action: DatasetActions, name: Document)] = [
         (.get, "get"), (.scan, "scan"), (.count, "count"), (.watch, "watch"), (.export, "export"), (.write, "write"),
-        (.probe, "probe"),
+        (.probe, "probe"), (.match, "match"),
     ]
 
     /// Asks a query node for the table of all datasets, or for the fields of the one with this code.
@@ -29,7 +29,8 @@ package enum VisibleDatasets {
 
     private static func show(_ dataset: Document) -> Report {
         var report: Report = CatalogueReports.show(dataset, kind: .dataset)
-        let members: [Document.Member] = (dataset.members ?? []).filter { !["fields", "about"].contains($0.name) }
+        var members = (dataset.members ?? []).filter { !["fields", "about", "successors"].contains($0.name) }
+        if let brief = CatalogueReports.successors(of: dataset) { members.append(.init("successors", .string(brief))) }
         // Names of members, as the dataset's file has them in every language.
         var summary = Report(schema: "", body: dataset, omittedInText: ["fieldCount"])
         summary.listed = .object(members + (dataset["about"]?.members ?? []))
@@ -50,13 +51,14 @@ package enum VisibleDatasets {
             ])
         }
         let summary: DatasetSummary? = dataset.summary
+        let retired = summary?.successors.pairs.map { Document.Member($0.retired, .string($0.successor)) } ?? []
         return object([
             "code": text(dataset.code), "name": text(dataset.name), "owner": text(dataset.owner),
             "class": text("\(dataset.sharing)"), "key": text(dataset.keyName), "keyTitle": text(dataset.keyTitle),
             "person": text(summary?.person), "changes": summary?.keepsChanges == true ? true : .null,
             "actions": .array(actions.filter { dataset.actions.contains($0.action) }.map(\.name)),
             "about": summary?.about.map(document) ?? .null, "fieldCount": .int(Int64(fields.count)),
-            "fields": .array(fields),
+            "fields": .array(fields), "successors": retired.isEmpty ? .null : .object(retired),
         ])
     }
 

@@ -2,7 +2,7 @@ import Core
 import Records
 import Wire
 
-/// Records as documents and as rows of a table: `{key, fields: {name: value}, modifiedAt?, modifiedTime?}`.
+/// Records as documents and as rows of a table: `{key, fields: {name: value}, modifiedAt?, modifiedTime?, version?}`.
 package struct RecordRows: Sendable {
     package let dataset: DatasetDescription
     /// The fields shown, in the order of the columns.
@@ -21,6 +21,9 @@ package struct RecordRows: Sendable {
         ]
         if let index = record.modifiedAt { members.append(.init("modifiedAt", .int(Int64(clamping: index.rawValue)))) }
         if let time = record.modifiedTime { members.append(.init("modifiedTime", .string(TimestampText.write(time.milliseconds)))) }
+        if record.modifiedAt == nil, let version = record.version {
+            members.append(.init("version", .int(Int64(clamping: version.rawValue))))
+        }
         return .object(members)
     }
 

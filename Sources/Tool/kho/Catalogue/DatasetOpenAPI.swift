@@ -62,6 +62,6 @@ struct DatasetOpenAPI: AsyncParsableCommand {
         return OpenAPIDocument(
             code: code, name: object["name"]?.string ?? "", keyName: object["key"]?.string ?? "key",
             keyTitle: object["keyTitle"]?.string, fields: fields, codeLists: codes,
-            actions: .init(changes: object["changes"]?.bool == true), url: url, tokenHeader: tokenHeader)
+            actions: .init(changes: object["changes"]?.bool == true, match: true), url: url, tokenHeader: tokenHeader)
     }
 }

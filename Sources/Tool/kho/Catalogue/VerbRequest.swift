@@ -85,7 +85,7 @@ extension CommandError {
         guard error.code == .refused, !error.path.isEmpty else { return nil }
         self.init(error, target: target)
         let (member, detail) = (error.path.prefix { $0 != "[" }, Message.relayed(error.detail))
-        let option = member == "recordsADay" ? "--records-a-day" : "--" + member
+        let option = "--" + (["recordsADay": "records-a-day", "caseRequired": "case-required"][member] ?? member)
         message = ["code", "also", "lift"].contains(member) ? detail : "\(option): \(detail)"
         if member == "lift" { remedy = "the same command with --lift, if you mean to give the access back" }
         if member == "seen" { remedy = "the same command with --dry-run in place of --seen" }

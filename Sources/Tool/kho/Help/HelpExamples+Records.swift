@@ -53,6 +53,11 @@ extension HelpExamples {
         kho count shops --where "name STARTS WITH 'An'"
         kho count shops --by commune
         """,
+        "match": """
+        kho put shops 1 name='An Khang' commune=tan-yen owner='Lê Văn An'
+        kho match shops 1 name='an khang' owner='LÊ VĂN AN' --case HS-118
+        kho match shops 1 owner='Le Van An' -o json
+        """,
         "import": #"""
         # Make a dataset for the file, preview the import, and run it.
         kho dataset infer kho-data/example.xlsx | kho apply -f -

@@ -29,7 +29,7 @@ struct DeleteCommand: AsyncParsableCommand {
     @Option(
         name: .customLong("if"),
         help: ArgumentHelp(
-            "Delete only if the record is absent, present, or at index:N, its modifiedAt in kho get -o json.",
+            "Delete only if the record is absent, present, or at index:N (modifiedAt) or version:N of kho get -o json.",
             valueName: "condition"))
     var condition: ConditionArgument?
     @Flag(help: "Skip the confirmation.") var yes = false

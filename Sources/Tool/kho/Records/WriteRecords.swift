@@ -5,7 +5,7 @@ import Inference
 import KhoClient
 import Localization
 
-/// `absent`, `present` or `index:N`.
+/// `absent`, `present`, `index:N` or `version:N`.
 struct ConditionArgument: ExpressibleByArgument, Equatable {
     var value: WriteCondition
 
@@ -14,7 +14,9 @@ struct ConditionArgument: ExpressibleByArgument, Equatable {
         case "absent": value = .absent
         case "present": value = .present
         default:
-            guard argument.hasPrefix("index:"), let index = UInt64(argument.dropFirst(6)) else { return nil }
+            guard let prefix = ["index:", "version:"].first(where: argument.hasPrefix),
+                let index = UInt64(argument.dropFirst(prefix.count))
+            else { return nil }
             value = .modifiedAt(LogIndex(index))
         }
     }
@@ -25,7 +27,8 @@ struct WritingOptions: ParsableArguments {
     @Argument(help: "Dataset code.") var dataset: String
     @Argument(help: "Record key.") var key: String
     @Option(name: .customLong("if"), help: ArgumentHelp(
-        "Write only if the record is absent, present, or at index:N, its modifiedAt in kho get -o json.", valueName: "condition"))
+        "Write only if the record is absent, present, or at index:N (modifiedAt) or version:N of kho get -o json.",
+        valueName: "condition"))
     var condition: ConditionArgument?
     @OptionGroup var disclosure: DisclosureOptions
     @OptionGroup var output: OutputOptions

@@ -79,10 +79,10 @@ struct AccessCommand: ParsableCommand {
 
         /// The actions that agreements name.
         enum Action: String, ExpressibleByArgument, CaseIterable {
-            case get, scan, count, watch, export, write, add, probe
+            case get, scan, count, watch, export, write, add, probe, match
 
             /// What the help offers. `export` is still accepted.
-            static let allCases: [Action] = [.get, .scan, .count, .watch, .write, .add, .probe]
+            static let allCases: [Action] = [.get, .scan, .count, .watch, .write, .add, .probe, .match]
 
             /// The action that the nodes check: `kho export` scans.
             var deciding: Action { self == .export ? .scan : self }

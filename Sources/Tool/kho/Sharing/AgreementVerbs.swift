@@ -40,6 +40,8 @@ extension AgreementCommand {
             name: .customLong("records-a-day"),
             help: ArgumentHelp("A lower daily limit of records with personal data.", valueName: "number"))
         var recordsADay: Int64?
+        @Flag(help: "Require a case number for personal data and for match.")
+        var caseRequired: Bool = false
         @Option(
             help: ArgumentHelp("Digest from --dry-run; refuse if the agreement has changed.", valueName: "digest"))
         var seen: String?
@@ -54,7 +56,7 @@ extension AgreementCommand {
             return try VerbRequest(.approve).with(.fields, fields.map(list)).with(.condition, text: condition)
                 .with(.until, moment: until).with(.recordsADay, recordsADay.map { .int($0) })
                 .with(.reference, text: letter.reference).with(.actions, actions.map(list)).with(.seen, text: seen)
-                .with(.lift, lift ? .bool(true) : nil)
+                .with(.lift, lift ? .bool(true) : nil).with(.caseRequired, caseRequired ? .bool(true) : nil)
         }
 
         func run() async throws {
