@@ -36,7 +36,8 @@ package struct MirrorPlan: Sendable {
     package init() {}
 
     /// Finds the records that the file lacks. The owner sends hashes of the file's keys, and is told only the others, so
-    /// its nightly mirror is no reading of the whole register. Any other writer scans every key.
+    /// its nightly mirror is no reading of the whole register. Any other writer scans every key. Throws if a code in use
+    /// would leave its list.
     ///
     /// - Parameter keys: of the file.
     /// - Parameter download: its log index or else its time, as far as they are known.
@@ -65,6 +66,7 @@ package struct MirrorPlan: Sendable {
         surplus.sort { $0.key.lexicographicallyPrecedes($1.key) }
         newer.sort { $0.key.lexicographicallyPrecedes($1.key) }
         if let figures = dataset.summary?.figures { records = max(Int(clamping: figures.records), surplus.count) }
+        try await client.expectUnused(surplus.map(\.text), of: dataset, timeout: timeout)
     }
 
     /// The keys of the surplus, as an array of texts.

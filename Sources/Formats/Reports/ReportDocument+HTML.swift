@@ -21,12 +21,14 @@ extension ReportDocument {
 
     /// Everything from the `h1` on, for a page with a frame of its own. It has no inline style, and needs
     /// `PaperStyle.tables`.
-    package func content(in localization: Localization) -> HTML {
+    ///
+    /// - Parameter lead: what a site puts between the sums and the tables.
+    package func content(in localization: Localization, lead: HTML = "") -> HTML {
         let figures = HTML.totals(totals.map { ($0.column.title(in: localization), $0.cell.text(in: localization)) })
         return """
             <div class="report"><h1>\(localization.text(title))</h1>
             <p class="facts">\(stamp(in: localization))</p>
-            \(figures)\(notes.paragraphs(in: localization))\
+            \(figures)\(notes.paragraphs(in: localization))\(lead)\
             \(sectionsWithFootnotes.map { $0.html(in: localization) })</div>
 
             """

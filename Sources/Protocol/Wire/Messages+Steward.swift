@@ -4,14 +4,18 @@ import Core
 /// `StewardshipRequest`. The table is repeated in docs/internals/protocol.md, and a test compares the two.
 package enum StewardMethod: RawRepresentable, CaseIterable, Hashable, Sendable {
     case catalogue, agreements, due, usage, annex, sharing, published, erasure, agency, preview
+    /// The sums of the disclosure logs about an agency's datasets, and their lines about one record.
+    case readers, reads
+    /// Which of some codes of a list records still have.
+    case codesUsed
     /// Announces an undo, whose writes are ordinary ones, to the audit file.
     case undo
     case change(StewardVerb)
 
     /// The methods that change nothing, then the verbs.
     package static let allCases: [StewardMethod] =
-        [.catalogue, .agreements, .due, .usage, .annex, .sharing, .published, .erasure, .agency, .preview, .undo]
-        + StewardVerb.allCases.map(change)
+        [.catalogue, .agreements, .due, .usage, .annex, .sharing, .published, .erasure, .agency, .preview]
+        + [.readers, .reads, .codesUsed, .undo] + StewardVerb.allCases.map(change)
 
     /// The method of this name; nil for an unknown one.
     package init?(rawValue: String) {
@@ -32,6 +36,9 @@ package enum StewardMethod: RawRepresentable, CaseIterable, Hashable, Sendable {
         case .erasure: "erasure"
         case .agency: "agency"
         case .preview: "preview"
+        case .readers: "readers"
+        case .reads: "reads"
+        case .codesUsed: "codes.used"
         case .undo: "dataset.undo"
         case .change(let verb): verb.rawValue
         }

@@ -15,6 +15,14 @@ extension WireError {
         3014, .conflict, "the snapshot of the export is no longer available",
         "bản chụp dữ liệu của lần xuất không còn nữa")
 
+    /// The refusal of a load that would remove codes from their list which these datasets still have.
+    package static func codesInUse(_ uses: String) -> WireError {
+        WireError(
+            .refused, path: "successors",
+            detail: "records still have codes that the file lacks (\(uses)); keep them in the file, or first give each "
+                + "its successor in the code list's successors, by kho apply")
+    }
+
     /// `LOADING`, 4003: nothing was done, since a load of the dataset is being applied. Its `code` is `throttled`.
     package static let loading: WireError = {
         var error = WireError(4003, .throttled, "the dataset is being loaded", "tập dữ liệu đang được nạp")

@@ -61,7 +61,8 @@ package final class QueryServer: Sendable {
         self.replica = replica
         let backlogBytes = settings.disclosureBacklogBytes / Array(group.makeIterator()).count
         let service = StewardService(
-            store: store, replica: replica, clock: settings.clock, memberTerms: settings.memberTerms)
+            store: store, replica: replica, clock: settings.clock, memberTerms: settings.memberTerms,
+            memberLogs: settings.memberLogs)
         let tell: @Sendable (QueryEvent) async -> Bool = { event in
             if let auditDurably { return await auditDurably(event) }
             audit(event)

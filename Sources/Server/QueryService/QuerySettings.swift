@@ -59,6 +59,8 @@ package struct QuerySettings: Sendable {
     package var disclosureBacklogBytes = Limits.disclosureBacklogBytes
     /// Asks the members how long they keep deleted data.
     package var memberTerms: MemberTermsSource = { _ in [] }
+    /// Asks the query nodes about their disclosure logs.
+    package var memberLogs: (any MemberLogs)?
     /// From so many milliseconds on a request is slow.
     package var slowMilliseconds: Int = 100
     /// Takes each slow or refused request. It is called on event loops, and must not block.

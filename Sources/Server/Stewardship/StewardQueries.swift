@@ -6,7 +6,7 @@ import Wire
 
 /// The reading methods: functions of a snapshot and of who asks. Each judges the right itself.
 enum StewardQueries {
-    /// Answers any reading method but `erasure`.
+    /// Answers the reading methods that need only a snapshot.
     ///
     /// - Parameter bytesMax: the size of the largest frame that the caller takes.
     static func answer(
@@ -46,7 +46,8 @@ enum StewardQueries {
         case .annex: return try annex(try request(body), for: asker, bytesMax: bytesMax, view).document
         case .sharing: return try sharing(try request(body), for: asker, view).document
         case .published: return try published(view).document
-        case .agency, .preview, .erasure, .undo, .change: throw .refused(WireError(.unsupported))
+        case .agency, .preview, .erasure, .readers, .reads, .codesUsed, .undo, .change:
+            throw .refused(WireError(.unsupported))
         }
     }
 

@@ -13,10 +13,16 @@ package final class StewardService: Sendable {
     private let replica: Replica
     private let clock: @Sendable () -> MonotonicTime
     private let memberTerms: MemberTermsSource
+    let memberLogs: (any MemberLogs)?
     /// Two queues, so that no report delays a suspension. Each takes one processor at most.
-    private let reading = DispatchQueue(label: "kho-readings"), changing = DispatchQueue(label: "kho-changes")
+    let reading: DispatchQueue = DispatchQueue(label: "kho-readings")
+    private let changing: DispatchQueue = DispatchQueue(label: "kho-changes")
     /// A third one, so that no visitor of the public pages delays a steward.
     private let publishing: DispatchQueue = DispatchQueue(label: "kho-public")
+    /// One for work that may take seconds: adding up readers, and looking for codes.
+    let searching: DispatchQueue = DispatchQueue(label: "kho-searches")
+    /// By the codes of some datasets, their unusual readers.
+    let unusual: Mutex<[[String]: (answer: Document, until: MonotonicTime)]> = Mutex([:])
     private let throttle = Mutex(ChangeThrottle())
     /// For each principal with a change in progress, its further changes that wait.
     private let waiting = Mutex<[PrincipalID: ArraySlice<CheckedContinuation<Void, Never>>]>([:])
@@ -24,8 +30,9 @@ package final class StewardService: Sendable {
     /// - Parameter clock: the throttle's clock.
     package init(
         store: StateStore, replica: Replica, clock: @escaping @Sendable () -> MonotonicTime = { MonotonicTime.now() },
-        memberTerms: @escaping MemberTermsSource = { _ in [] }
+        memberTerms: @escaping MemberTermsSource = { _ in [] }, memberLogs: (any MemberLogs)? = nil
     ) {
+        self.memberLogs = memberLogs
         (self.store, self.replica, self.clock, self.memberTerms) = (store, replica, clock, memberTerms)
     }
 
@@ -38,7 +45,15 @@ package final class StewardService: Sendable {
         _ method: StewardMethod, _ body: Document, from caller: StewardCaller, bytesMax: Int = Limits.frameBytes,
         terms: inout [Document]
     ) async -> Result<Document, StewardError> {
-        if method == .erasure { return await erasureTerms(body, for: caller) }
+        do throws(StewardError) {
+            switch method {
+            case .erasure: return .success(try await erasureTerms(body, for: caller))
+            case .readers: return .success(try await readers(body, for: caller, bytesMax: bytesMax))
+            case .reads: return .success(try await reads(body, for: caller, bytesMax: bytesMax))
+            case .codesUsed: return .success(try await codesUsed(body, for: caller))
+            default: break
+            }
+        } catch { return .failure(error) }
         if method == .undo {
             let noticed: Result<Document, StewardError> = await withSnapshot(on: changing, for: caller) {
                 _, view throws(StewardError) in
@@ -65,13 +80,23 @@ package final class StewardService: Sendable {
         }
     }
 
-    private func erasureTerms(_ body: Document, for caller: StewardCaller) async -> Result<Document, StewardError> {
-        do throws(StewardError) {
-            let inquiry: ErasureInquiry = try await withSnapshot(on: reading, for: caller) {
-                _, view throws(StewardError) in try ErasureInquiry(body, by: caller.principal, view)
-            }.get()
-            return .success(await inquiry.answer(from: memberTerms, clock: replica.votersTime ?? WallClock.now()))
-        } catch { return .failure(error) }
+    private func erasureTerms(_ body: Document, for caller: StewardCaller) async throws(StewardError) -> Document {
+        let inquiry: ErasureInquiry = try await withSnapshot(on: reading, for: caller) {
+            _, view throws(StewardError) in try ErasureInquiry(body, by: caller.principal, view)
+        }.get()
+        return await inquiry.answer(from: memberTerms, clock: replica.votersTime ?? WallClock.now())
+    }
+
+    private func codesUsed(_ body: Document, for caller: StewardCaller) async throws(StewardError) -> Document {
+        let use = try await withSnapshot(on: changing, for: caller) { _, view in
+            CodeUse(body, by: caller.principal, view)
+        }.get()
+        let answer: Result<Document, StoreError> = await withCheckedContinuation { continuation in
+            searching.async { [store] in
+                continuation.resume(returning: Result { () throws(StoreError) in try use.answer(store) })
+            }
+        }
+        return try answer.mapError(StewardError.store).get()
     }
 
     // MARK: Changes
@@ -157,7 +182,7 @@ package final class StewardService: Sendable {
     // MARK: Snapshots
 
     /// Runs `body` on the queue with the newest snapshot, and with what the caller is in it.
-    private func withSnapshot<T: Sendable>(
+    func withSnapshot<T: Sendable>(
         on queue: DispatchQueue, for caller: StewardCaller,
         _ body: @escaping @Sendable (Asker, borrowing ReadView) throws(StewardError) -> T
     ) async -> Result<T, StewardError> {

@@ -147,6 +147,20 @@ package final class DisclosureLog: Sendable {
         append(LineBatch(lines), done: done)
     }
 
+    /// Writes one line, and returns whether it is durable.
+    package func record(_ line: DisclosureLine) async -> Bool {
+        guard condition == .ready else { return false }
+        let (outcomes, sink) = AsyncStream.makeStream(of: Bool.self)
+        append([line]) { sink.yield($0) }
+        // A write that hangs never answers.
+        let watch = Task {
+            while condition != .failed { try await Task.sleep(for: .milliseconds(200)) }
+            sink.yield(false)
+        }
+        defer { watch.cancel() }
+        return await outcomes.first { _ in true } == true
+    }
+
     /// Adds reads to the next `counts` lines. From any thread; does not wait.
     package func count(_ more: [(key: UsageKey, counts: ReadCounts)]) {
         let day = LocalDay(at: options.wallClock())

@@ -158,6 +158,8 @@ package struct WalkStep: Sendable {
     package var losses: [LogLoss] = []
     package var isLast = false
 
+    package init() {}
+
     /// The time of a step, well below any client's deadline.
     static let milliseconds = 200.0
     /// The most bytes and lines that a step finds: well below a frame.

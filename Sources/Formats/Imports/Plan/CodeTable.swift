@@ -147,6 +147,8 @@ final class CodeTableReader: Sendable {
         let reading = ReadOptions(fields: names, context: options.context, deadline: options.timeout)
         for try await record in client.scan(id, Selection(), reading) {
             guard list.codes.count < CodeTable.codesMax else { return nil }
+            // No new value may be a retired code, and its name may be its successor's now.
+            guard described.summary?.successors.isRetired(record.key.span.bytes) != true else { continue }
             list.add(String(decoding: record.key, as: UTF8.self), names: names.compactMap { record[$0]?.text })
         }
         return list

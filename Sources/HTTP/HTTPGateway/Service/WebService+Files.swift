@@ -118,7 +118,8 @@ extension Caller {
 }
 
 extension Route.FileKind {
-    var type: String {
+    /// The media type.
+    package var type: String {
         switch self {
         case .csv: "text/csv; charset=utf-8; header=present"
         case .ndjson: "application/x-ndjson"

@@ -43,6 +43,9 @@ enum StewardStyle {
         .tag.good { color: var(--good); background: var(--good-back) } .tag.warn { background: var(--notice) }
         .tag.bad { color: var(--bad); background: var(--bad-back) }
         .buttons { display: flex; flex-wrap: wrap; align-items: center; gap: .5rem .75rem; margin: 1rem 0 }
+        .days { margin: 1rem 0 } .days svg { display: block; width: 100%; height: 8rem; margin-top: .5rem;
+          fill: var(--link); border-bottom: 1px solid var(--line) }
+        .days p { display: flex; justify-content: space-between; max-width: none; margin: 0; font-size: .85rem }
         .secondary { color: var(--link); background: none; border-color: currentColor }
         .danger { background: var(--bad) } .secondary.danger { color: var(--bad); background: none }
         blockquote { margin: .5rem 0; padding: .25rem .75rem; border-left: .25rem solid var(--line); max-width: 44rem;

@@ -13,6 +13,8 @@ struct HomePage {
     private let duties: [Duty]
     /// How many further agreements lack the owner's decision.
     private let undecided: Int
+    /// The readers who were far above their usual day.
+    private let unusual: [Readers.Row]
 
     /// How far the page looks back for answers, and ahead for duties and ends of terms: 30 days.
     private static let horizonDays: Int64 = 30, horizonMilliseconds: Int64 = horizonDays * 86_400_000
@@ -28,6 +30,11 @@ struct HomePage {
         query.newsDays = Self.horizonDays
         query.isBrief = true
         agreements = try await visit.agreements(query)
+        var readers = ReadersRequest()
+        readers.isForUnusual = true
+        // The duties matter also while the log cannot be read.
+        let answer = visit.agency.datasets.isEmpty ? nil : try? await visit.call(.readers, readers.document)
+        unusual = answer.flatMap { try? Readers(document: $0) }?.unusual ?? []
     }
 
     private var words: Words { visit.words }
@@ -44,6 +51,7 @@ struct HomePage {
         let sections: [HTML] = [
             Markup.cards(words.say("Requests to answer"), requests, empty: words.say("No request waits for you.")),
             Markup.cards(words.say("New members to accept"), members),
+            Markup.cards(words.say("Far more reads than usual"), unusual.map(card)),
             Markup.cards(words.say("Other duties"), upkeep),
             undecided == 0
                 ? "" : Markup.warning(words.say("Further agreements that lack your decision: \(undecided).")),
@@ -80,6 +88,17 @@ struct HomePage {
                 agreement.datasetName, link: visit.link(agreement.path), words.list(agreement.members.map(\.name)),
                 facts: Markup.button(words.say("Accept all"), link: link))
         }
+    }
+
+    private func card(_ reader: Readers.Row) -> HTML {
+        let size = words.number(UInt64(clamping: max(reader.persons, reader.questions)))
+        let day = reader.day.flatMap { CalendarDate(text: $0) }.map { words.day(LocalDay(rawValue: $0.day)) } ?? ""
+        let usual = UInt64(clamping: reader.usual ?? 0)
+        return Markup.card(
+            [reader.officer, reader.systemName].compactMap(\.self).joined(separator: " · "),
+            link: visit.link("/readers?month=\((reader.day ?? "").prefix(7))"),
+            words.say("\(size) persons or questions on \(day)."),
+            facts: "\(usual == 0 ? words.say("No reads in the weeks before") : words.say("A usual day has \(words.number(usual))"))")
     }
 
     /// Nil for a duty that is far off, or that another section shows.

@@ -14,14 +14,9 @@ struct UsagePage {
 
     /// - Parameter period: `2026-11` or `2026`; nil for the current month.
     func page(_ period: String?) async throws(Problem) -> WebResponse {
-        let offered: [String] = periods
-        let period: String = period ?? offered[0]
+        let period: String = period ?? periods[0]
         let answer: Document = try await visit.call(.usage, MonthRequest(month: period).document)
         let list: UsageList = try answer.decoded()
-        let options: [HTML] = (offered.contains(period) ? offered : offered + [period]).map { value -> HTML in
-            let name: String = ReportDocument.month(value, in: .vietnamese)
-            return "<option value=\"\(value)\"\(value == period ? " selected" : "")>\(name)</option>"
-        }
         let result = Completeness(uncounted: Completeness.uncounted(in: period, gaps: list.gaps, at: WallClock.now()))
         let gaps: [HTML] = result.reasons.map { Markup.warning(Localization(visit.language).text($0)) }
         let tables: [HTML] = Dictionary(grouping: list.usage, by: \.dataset).sorted { $0.key < $1.key }.map {
@@ -33,15 +28,27 @@ struct UsagePage {
             title,
             """
             <h1>\(title)</h1>
-            <p>\(words.say("Who has read our datasets."))</p>
+            <p>\(words.say("Who has read our datasets.")) <a href="\(visit.link("/readers"))">\(words.say("Who has read personal data?"))</a></p>
             <form class="fields" action="\(visit.link("/usage"))" method="get">
-            <p><label for="month">\(words.say("Month or year"))</label>
-            <select id="month" name="month">\(options)</select></p>
+            \(choice(of: period))
             <button>\(words.say("Show"))</button>
             </form>
             \(gaps)\(tables.isEmpty ? [none] : tables)
             """
         ).stating(result)
+    }
+
+    /// The input for a period.
+    func choice(of period: String) -> HTML {
+        let offered: [String] = periods
+        let options: [HTML] = (offered.contains(period) ? offered : offered + [period]).map { value -> HTML in
+            let name: String = ReportDocument.month(value, in: .vietnamese)
+            return "<option value=\"\(value)\"\(value == period ? " selected" : "")>\(name)</option>"
+        }
+        return """
+            <p><label for="month">\(words.say("Month or year"))</label>
+            <select id="month" name="month">\(options)</select></p>
+            """
     }
 
     /// The last twelve months, the newest first, and the last two years.

@@ -4,7 +4,7 @@ import Localization
 /// The parts of the site, by the first part of their paths, in the order of the menu.
 enum Section: String, CaseIterable {
     case home = ""
-    case catalogue, agreements, datasets, usage
+    case catalogue, agreements, datasets, usage, readers
 }
 
 /// A page's address, taken apart: `[/BASE][/TOKEN][/en]/PATH?QUERY`.

@@ -12,6 +12,7 @@ package struct StewardSite: Responder {
     /// Lends its callers, files, log and metrics. It is never given a request's address, so this instance has no `/v1`.
     private let service: WebService
     private let waiting: WaitingFiles = WaitingFiles()
+    private let counts: CallerCounts = CallerCounts()
 
     /// Unlike the open data pages, these have no `form-action`, with which Chromium would block the redirect of an
     /// expired session to the sign-in, and not `no-referrer`, which would make a form's `Origin` null.
@@ -68,7 +69,8 @@ package struct StewardSite: Responder {
     /// Refuses forms of other sites, and signs the caller in.
     private func answer(_ request: WebRequest, _ frame: Frame) async -> WebResponse {
         let errors = ErrorPages(frame: frame)
-        let takesPosts = frame.address.isForm || frame.address.isRecords && settings.records != nil
+        let takesPosts =
+            frame.address.path == ReadersRecordPage.path || frame.address.isForm || frame.address.isRecords && settings.records != nil
         let methods: [HTTPMethod] = takesPosts ? [.GET, .HEAD, .POST] : [.GET, .HEAD]
         guard methods.contains(request.method) else { return errors.page(.method(allowed: methods)) }
         guard request.method != .POST || isSameOrigin(request.headers) else { return errors.otherSite }
@@ -106,9 +108,9 @@ package struct StewardSite: Responder {
         if let gateway = agency.otherGateway { return ErrorPages(frame: frame).sharedIssuer(with: gateway) }
         let visit = Visit(caller: caller, agency: agency, frame: frame)
         do throws(Problem) {
-            if frame.address.isRecords { return try await RecordsPage(visit, request, service).answer() }
+            if frame.address.isRecords { return try await RecordsPage(visit, request, service, counts).answer() }
             if UpdateFlow.pages.contains(where: frame.address.isPage) {
-                return try await UpdateFlow(visit, service.uploads, waiting).answer(request)
+                return try await UpdateFlow(visit, service.uploads, waiting, counts).answer(request)
             }
             return try await page(visit, body: request.method == .POST ? Array(request.body.readableBytesView) : nil)
         } catch { return ErrorPages(frame: visit.frame).page(await service.blamed(error)) }
@@ -126,6 +128,9 @@ package struct StewardSite: Responder {
         case (.datasets?, 1): return DatasetLists(visit: visit).own
         case (.datasets?, 2): return try await DatasetPage(visit: visit).own(path[1])
         case (.usage?, 1): return try await UsagePage(visit: visit).page(address.parameter("month"))
+        case (.readers?, 1): return try await ReadersPage(visit: visit).page()
+        case _ where path == ReadersPage.workbookPath: return try await ReadersPage(visit: visit).workbook()
+        case _ where path == ReadersRecordPage.path: return try await ReadersRecordPage(visit: visit).page(body)
         case _ where address.isForm:
             return try await Forms.answer(verb: path[2], section: path[0], code: path[1], body: body, visit: visit)
         default: throw .nothingHere

@@ -91,7 +91,7 @@ package final class GapLedger: Sendable {
     package func noteProperStop() { if save() { end?.stop() } }
 
     /// Returns all gaps, oldest first. One that lasts ends now.
-    func all() throws(StoreError) -> [KnownGap] {
+    package func all() throws(StoreError) -> [KnownGap] {
         // Before the snapshot is taken, so that a gap which moves meanwhile is in one of them.
         let own: [KnownGap] = noted().map(ended)
         return try store.withReadView { view throws(StoreError) in try view.gaps(with: own) }

@@ -234,7 +234,7 @@ extension AdminService {
                     let lines = difference.lines.indices.filter { difference.lines[$0].effect == .losesData }
                     plan.steps[position].difference.lines[lines[number]].detail =
                         "\(Self.records(count)) \(count == 1 ? "has" : "have") a value"
-                case .hasNone, .isNotListed:
+                case .hasNone, .isNotListed, .isAmong:
                     throw Self.refused(position, "fields", Self.broken(question, count, plan.steps[position]))
                 }
             }
@@ -285,7 +285,7 @@ extension AdminService {
         return switch question {
         case let .hasValue(field), let .hasNone(field):
             "\(records(count)) \(count == 1 ? "has" : "have") no \(name(field)), so it cannot be required; give them one first"
-        case let .isNotListed(field, _):
+        case let .isNotListed(field, _), let .isAmong(field, _):
             "\(records(count)) \(count == 1 ? "has" : "have") a \(name(field)) that is not in the code list; correct them or the list first"
         }
     }

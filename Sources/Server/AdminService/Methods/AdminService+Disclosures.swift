@@ -19,9 +19,9 @@ extension AdminService {
             let began = stack.disclosures.now
             try await record(query.line(by: caller.principal), stack)
             let found = try await inventory(of: query.days, stack)
-            let search = LogSearch(
-                query, in: found.folder, showsAll: false, marked: found.marked, began: began,
-                keptFrom: found.expired.isEmpty ? nil : found.keptFrom, copied: (found.copied, runtime.identity.name))
+            let search = found.search(query, began: began)
+            let catalogue = try view(stack) { view throws(StoreError) in view.catalogue }
+            search.namesPersons = { catalogue.dataset(code: $0)?.person != nil }
             search.person = { key, line in
                 try? stack.store.withReadView { view throws(StoreError) -> String? in
                     guard let dataset = view.catalogue.dataset(code: line.dataset) else { return nil }
@@ -41,14 +41,16 @@ extension AdminService {
             let began: Int64 = stack.disclosures.now
             let found = try await inventory(of: LogQuery().days, stack)
             let verification = LogVerification.of(
-                found.folder.without(found.copied), keptFrom: found.keptFrom, isCopy: false, expiredLogs: found.expired,
+                found.folder.without(found.copied), keptFrom: found.place.keptFrom, isCopy: false, expiredLogs: found.expired,
                 gaps: found.gaps
             ) { log, position in
                 (try? storedMarks(of: log, after: position, stack))?.map { KeptMark($0) }
             }
             verification.passed = { stack.disclosures.noteVerified(through: $0, began: began) }
-            let known: [KnownGap] = found.gaps.filter { $0.hidesReads(on: found.keptFrom...LocalDay(rawValue: .max)) }
-            return DisclosureJob.Cursor(verification, logs: found.logs, node: runtime.identity.name, known: known)
+            let known = found.gaps.filter { $0.hidesReads(on: found.place.keptFrom...LocalDay(rawValue: .max)) }
+            return DisclosureJob.Cursor(
+                SummaryCheck(of: found.folder, after: verification), logs: found.logs, node: runtime.identity.name,
+                known: known)
         }
     }
 
@@ -80,7 +82,7 @@ extension AdminService {
     func marks(_ request: MarksRequest, _ caller: AdminCaller) async throws(Failure) -> MarksPage {
         let stack = try await loggingStack(for: caller, needsQuorum: true)
         var page = MarksPage()
-        page.keptFrom = Int64(keptFrom.rawValue)
+        page.keptFrom = Int64(LogInventory.Place(runtime.configuration, stack.disclosures).keptFrom.rawValue)
         let newest = try view(stack) { view throws(StoreError) in try view.lastMarks() }
         guard request.from != MarksRequest.lastOfEachLog.from else {
             page.marks = newest.map { MarksPage.Mark($0) }
@@ -132,17 +134,7 @@ extension AdminService {
 
     /// Returns when the line is on the disk.
     func record(_ line: DisclosureLine, _ stack: any AdministeredStack) async throws(Failure) {
-        if stack.disclosures.condition == .ready {
-            let (outcomes, sink) = AsyncStream.makeStream(of: Bool.self)
-            stack.disclosures.append([line]) { sink.yield($0) }
-            // A write that hangs never answers.
-            let watch = Task {
-                while stack.disclosures.condition != .failed { try await Task.sleep(for: .milliseconds(200)) }
-                sink.yield(false)
-            }
-            defer { watch.cancel() }
-            if await outcomes.first(where: { _ in true }) == true { return }
-        }
+        guard await !stack.disclosures.record(line) else { return }
         throw Failure(.unavailable, "this node cannot write its disclosure log; `kho cluster health` says why")
     }
 
@@ -161,103 +153,20 @@ extension AdminService {
         return try await disclosureJob.piece(position, for: caller.description)
     }
 
-    /// Files that were marked on earlier days may have been removed.
-    private var keptFrom: LocalDay {
-        let today = Int(LocalDay(at: (try? stack())?.disclosures.now ?? WallClock.now()).rawValue)
-        return LocalDay(rawValue: Int32(clamping: today - runtime.configuration.disclosures.keepDays))
-    }
-
     private func storedMarks(
         of log: UInt64, after position: DisclosureMark.Position, _ stack: any AdministeredStack
     ) throws(Failure) -> [StoredMark] {
         try view(stack) { view throws(StoreError) in try view.marks(ofLog: log, after: position, max: 1_000) }
     }
 
-    /// The files that the node has, and those that must exist somewhere by the marks of these days.
-    private struct Inventory: Sendable {
-        var folder: LogFolder
-        var marked: [LogFile: UInt64]
-        var logs: [LogPiece.Log]
-        var keptFrom: LocalDay
-        /// Logs that another member has marked last. Files of them in this folder are copies.
-        var copied: Set<UInt64>
-        var gaps: [KnownGap]
-        /// This node's logs that have lost files of these days to `keep_days`.
-        var expired: [UInt64] = []
-        /// Other nodes' logs whose marks of these days have all expired.
-        var expiredElsewhere: [LogPiece.Log] = []
-    }
-
     private func inventory(of days: ClosedRange<LocalDay>, _ stack: any AdministeredStack) async throws(Failure)
-        -> Inventory
+        -> LogInventory
     {
-        try await Blocking.run { Result { () throws(Failure) in try takeInventory(of: days, stack) } }.get()
-    }
-
-    /// Reads the marks before the folder, since the file of a mark exists before the mark.
-    private func takeInventory(of days: ClosedRange<LocalDay>, _ stack: any AdministeredStack) throws(Failure)
-        -> Inventory
-    {
-        var marked: [LogFile: UInt64] = [:]
-        var nodes: [UInt64: String] = [:]
-        var old: [UInt64: (node: String, files: Set<LogFile>)] = [:]
-        var copied: Set<UInt64> = []
-        let keptFrom = keptFrom
-        let gaps: [KnownGap] = try knownGaps(stack)
-        var summaries: [UInt64: LogSummary] = [:]
-        let others = try view(stack) { view throws(StoreError) in try view.membership().members }
-            .map(\.name).filter { $0 != runtime.identity.name }
-        for newest in try view(stack, { view throws(StoreError) in try view.lastMarks() }) {
-            if others.contains(newest.mark.node) { copied.insert(newest.mark.log) }
-            let log = newest.mark.log
-            var summary = LogSummary(newest.mark, gaps: gaps)
-            for (first, last) in try view(stack, { view throws(StoreError) in try view.outerMarks(ofLog: log) }) {
-                var marks = [first, last]
-                summary.add(marks)
-                // The marks between matter only if the days end within the file, or all marks may be a storage node's.
-                let endsWithin =
-                    !KeptMark(last).days.overlaps(days) && KeptMark(last).days.upperBound >= days.lowerBound
-                    && KeptMark(first).days.lowerBound <= days.upperBound
-                if endsWithin || summary.isOfFormerStorage {
-                    marks = try view(stack) { view throws(StoreError) in
-                        try view.marks(ofLog: log, file: last.mark.position.file)
-                    }
-                    summary.add(marks)
-                }
-                for kept in marks.map({ KeptMark($0) }) where kept.days.overlaps(days) {
-                    if !kept.hasExpired(keptFrom: keptFrom) {
-                        (marked[kept.file], nodes[log]) = (kept.mark.position.bytes, newest.mark.node)
-                    } else if days.lowerBound < keptFrom {
-                        old[log, default: (newest.mark.node, [])].files.insert(kept.file)
-                    }
-                }
-            }
-            summaries[log] = summary
+        let (place, gaps) = (LogInventory.Place(runtime.configuration, stack.disclosures), try knownGaps(stack))
+        let found = await Blocking.run {
+            Result { () throws(WireError) in try LogInventory(of: days, at: place, gaps: gaps, stack.store) }
         }
-        let folder: LogFolder
-        do throws(DiskError) { folder = try LogFolder(runtime.configuration.disclosures.folder) } catch {
-            throw Failure(.refused, "the folder \(error.path) cannot be read: \(error.reason)")
-        }
-        let here = folder.without(copied).logs
-        marked = marked.filter { !copied.contains($0.key.log) }
-        let logs = Set(here + nodes.keys).sorted().map {
-            summaries[$0]?.listed(isHere: here.contains($0))
-                ?? LogPiece.Log(log: Hex.encode($0), node: runtime.identity.name, isHere: true)
-        }
-        var found = Inventory(
-            folder: folder, marked: marked, logs: logs, keptFrom: keptFrom, copied: copied, gaps: gaps)
-        let present = Set(folder.files.map { LogFile(log: $0.log, number: $0.number) })
-        for (log, (node, files)) in old.sorted(by: { $0.key < $1.key }) where !files.isSubset(of: present) {
-            if here.contains(log) {
-                found.expired.append(log)
-            } else if nodes[log] == nil {
-                let isOwn = node == runtime.identity.name
-                guard let named = summaries[log]?.listed(isHere: isOwn) else { continue }
-                if isOwn { found.expired.append(log) }
-                if isOwn { found.logs.append(named) } else { found.expiredElsewhere.append(named) }
-            }
-        }
-        return found
+        return try found.mapError { Failure($0) }.get()
     }
 }
 

@@ -15,6 +15,7 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
         var replica: Replica?
         var rewrites: RewriteKeeper?
         var terms: TermsPoll?
+        var logs: LogPoll?
     }
 
     private let ends = Mutex(Ends())
@@ -55,8 +56,8 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
         self.refused = refused
     }
 
-    func connect(network: PeerNetwork, replica: Replica, rewrites: RewriteKeeper, terms: TermsPoll) {
-        ends.withLock { $0 = Ends(network: network, replica: replica, rewrites: rewrites, terms: terms) }
+    func connect(network: PeerNetwork, replica: Replica, rewrites: RewriteKeeper, terms: TermsPoll, logs: LogPoll) {
+        ends.withLock { $0 = Ends(network: network, replica: replica, rewrites: rewrites, terms: terms, logs: logs) }
         dial()
     }
 
@@ -111,6 +112,10 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
         if fences.isFenced { return }
         if bytes.first == TermsPoll.kind {
             ends.withLock { $0.terms }?.receive(bytes, from: node)
+            return
+        }
+        if bytes.first == LogPoll.kind {
+            ends.withLock { $0.logs }?.receive(bytes, from: node)
             return
         }
         if let claim = RewriteTurns.Claim(message: bytes) {

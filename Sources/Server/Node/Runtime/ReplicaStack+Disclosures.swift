@@ -17,6 +17,8 @@ extension ReplicaStack {
         options.freeBytesMin = configuration.disclosureFreeBytesMin
         options.keepDays = configuration.disclosures.keepDays
         options.wrote = { end?.wrote($0, bytes: $1, at: $2) }
+        // While the node can go back to the last release, that must find the size of the lines at a file's end.
+        options.blockBytes = { store.level >= .eight ? Limits.disclosureBlockBytes : .max }
         options.wallClock = { clock.now }
         options.stateDay = LocalDay(at: store.applied.time.milliseconds)
         options.marked = { log, days in

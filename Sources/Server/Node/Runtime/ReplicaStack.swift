@@ -46,6 +46,7 @@ final class ReplicaStack: AdministeredStack {
     let backups: BackupLedger
     let rewrites: RewriteKeeper
     private let terms: TermsPoll
+    private let logs: LogPoll
     let adapter: PeerAdapter
     /// Nil unless the node archives.
     let archive: ArchiveLane?
@@ -171,6 +172,9 @@ final class ReplicaStack: AdministeredStack {
         terms = TermsPoll(
             of: place.node, own: { [rewrites, archive] in MemberTerms(configuration, rewrites, archive) },
             send: { [adapter] in _ = adapter.send($0, to: $1, bulk: false) })
+        logs = LogPoll(of: place.node, configuration, log: disclosures, store: store, gaps: gaps) { [adapter] bytes, node in
+            adapter.levelKnown(by: node)?.answersQuestions == true && adapter.send(bytes, to: node, bulk: true)
+        }
         if configuration.role == .query {
             var settings = QuerySettings(
                 node: identity.name, version: Version.current, clusterName: identity.clusterName, clusterID: place.cluster)
@@ -178,6 +182,7 @@ final class ReplicaStack: AdministeredStack {
             settings.busyPollMicroseconds = bounds.busyPollMicroseconds
             if bounds.readsPages { settings.diskReads = { StepPacer.readsOfThread() } }
             settings.memberTerms = { [terms] in await terms.answers(of: $0) }
+            settings.memberLogs = logs
             let requests = RequestLog(path: configuration.data + "/requests.jsonl")
             settings.slowMilliseconds = bounds.slowRequestMilliseconds
             settings.noteRequest = { requests.add($0, namedBy: store) }
@@ -194,7 +199,7 @@ final class ReplicaStack: AdministeredStack {
         volumeWarnings = configuration.volumeWarnings
         outages = requestLog.map { OutageWatch($0, path: configuration.data + "/alive") }
         self.logger = logger
-        stewards = StewardService(store: store, replica: replica)
+        stewards = StewardService(store: store, replica: replica, memberLogs: logs)
         indexBuilder = IndexBuilder(store: store, replica: replica)
         self.store = store
         logger.info(
@@ -240,7 +245,7 @@ final class ReplicaStack: AdministeredStack {
 
     func start(configuration: NodeConfiguration, tls: RenewableIdentity) async throws(NodeError) {
         do throws(PeerError) { try await peers.start() } catch { throw .peers(error) }
-        adapter.connect(network: peers, replica: replica, rewrites: rewrites, terms: terms)
+        adapter.connect(network: peers, replica: replica, rewrites: rewrites, terms: terms, logs: logs)
         replica.start()
         jumps.start(store: store, replica: replica, logger: logger)
         archive?.start()

@@ -1,6 +1,7 @@
 import Console
 import Core
 import JSON
+import Localization
 import Reports
 
 /// The lines that a search finds as text, piece by piece, so that memory does not grow with their number.
@@ -18,7 +19,7 @@ package struct DisclosurePages {
     /// A CSV file has every member of a line.
     private static let members = [
         "time", "node", "event", "id", "index", "principal", "gateway", "dataset", "operation", "right", "fields",
-        "purpose", "case", "endUser", "signed", "selection", "records", "keysNotFound", "keys", "persons",
+        "purpose", "case", "endUser", "signed", "selection", "records", "keysNotFound", "keys", "persons", "stated",
     ]
 
     /// Begins an output without lines.
@@ -29,15 +30,19 @@ package struct DisclosurePages {
             .init("TIME", "time", .time), .init("NODE", "node"), .init("EVENT", "event"), .init("BY", "by"),
             .init("DATASET", "dataset"), .init("RIGHT", "right"), .init("FIELD", "fields"),
             .init("RECORDS", "records", .count), .init("NOT FOUND", "keysNotFound", .count),
-            .init("PURPOSE", "purpose"),
+            .init("PURPOSE", "why"),
         ]
         columns = always + (showsKeys ? [.init("KEYS", "keys")] : [])
     }
 
     /// The row with the members that only a table has.
     package static func shown(_ row: Document) -> Document {
-        .object(
-            (row.members ?? []) + [.init("by", .string(consumer(row["principal"]?.string ?? "")))])
+        var why = row["purpose"] ?? .null
+        if let purpose = why.string, row["stated"] == false {
+            why = .string(Localization.current.text("(not stated) \(purpose)"))
+        }
+        return .object(
+            (row.members ?? []) + [.init("by", .string(consumer(row["principal"]?.string ?? ""))), .init("why", why)])
     }
 
     /// Returns the text of these rows.

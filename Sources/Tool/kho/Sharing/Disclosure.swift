@@ -53,7 +53,8 @@ struct DisclosureCommand: ParsableCommand {
             abstract: "List the reads of personal data, node after node.",
             discussion: """
                 Shows no key, number or filter value but the one that you ask for. The search is itself logged. If a \
-                node, a file or a line is missing, the rest is listed and the exit status is 2.
+                node, a file or a line is missing, the rest is listed and the exit status is 2. A steward can \
+                search for one record of its own agency.
                 """)
         @Option(help: ArgumentHelp("The number of a person, in all datasets.", valueName: "number"))
         var person: String?
@@ -107,6 +108,10 @@ struct DisclosureCommand: ParsableCommand {
                 let noted = try ExtractionNote(in: files)?.gaps(on: query.days)
                 let ends: [LogGap] = noted ?? LogGap.openFiles(of: copy, on: query.days)
                 gaps = ends.map(\.plain) + search.run(at: files) { StandardStreams.write(pages.take($0)) }
+            } else if try nodes.access.isConsumer() {
+                let reads = try await searchAsSteward(request)
+                StandardStreams.write(pages.take(reads.lines.reversed()))
+                gaps = []
             } else {
                 let logs = try await nodes.logs()
                 gaps = try await logs.search(request) { StandardStreams.write(pages.take($0)) }
@@ -119,6 +124,22 @@ struct DisclosureCommand: ParsableCommand {
             StandardStreams.write(pages.end(gaps: gaps, more: more))
             UnsearchedDataset.advise(on: unsearched ?? [])
             gaps.warn()
+        }
+
+        /// A steward asks a query node, which gathers the lines of one record from all.
+        private func searchAsSteward(_ request: LogSearchRequest) async throws(CommandError) -> RecordReads {
+            guard key != nil, person == nil, id == nil else {
+                throw .usage(
+                    "a steward searches by a dataset and the key of a record",
+                    remedy: "kho disclosure search --dataset CODE --key KEY")
+            }
+            let reads = try await StewardPort(nodes.access).call(.reads, request.document, as: RecordReads.self)
+            var lack = Completeness(logHasGaps: reads.hasGaps)
+            if reads.isCut {
+                lack.add(Completeness(["older reads are left out"], remedy: "choose other days with --since and --until"))
+            }
+            CommandDoubts.add(lack)
+            return reads
         }
 
         private func doubtUnknownCodes(_ logs: ClusterLogs) async {

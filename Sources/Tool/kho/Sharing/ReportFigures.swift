@@ -126,6 +126,34 @@ extension ReportCommand {
         }
     }
 
+    /// `kho report readers`
+    struct ReadersReport: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "readers", abstract: "Count the persons read, by system, officer, purpose and day.",
+            discussion: "A steward gets the datasets of its own agency. The report is itself logged.")
+
+        @Argument(help: ArgumentHelp("A month, a quarter or a year (default: this month).", valueName: "period"))
+        var period: String?
+        @Option(help: ArgumentHelp("Only this dataset.", valueName: "code"))
+        var dataset: String?
+        @OptionGroup var selection: Selection
+
+        func run() async throws {
+            try DisclosureCommand.refuseRepeats(of: ["--dataset"])
+            if let period { _ = try DisclosureCommand.Period(period, mayBeQuarter: true) }
+            let (output, port) = try await selection.open()
+            var request = ReadersRequest()
+            request.period = period
+            request.agency = selection.agency
+            request.dataset = dataset
+            let readers = try await port.call(.readers, request.document, as: Readers.self)
+            var document = ReportDocument(readers, in: output.language)
+            if let dataset { document.notes.append("Only the dataset \(dataset) is in this report.") }
+            let members = ["day", "dataset", "system", "officer", "purpose", "persons", "questions"]
+            try output.write(document, data: ReportCommand.data("readers", readers.document, rows: "details", members))
+        }
+    }
+
     /// A node's answer for `-o`. A CSV file has these members of its rows.
     fileprivate static func data(_ name: String, _ body: Document, rows: String, _ members: [String]) -> Report {
         Report(schema: "kho.report.\(name)/1", body: body, rows: rows, columns: members.map { .named($0, $0) })
