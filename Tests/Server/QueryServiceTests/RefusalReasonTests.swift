@@ -81,8 +81,12 @@ import Wire
         var replacement: WriteOperation = try world.house(0, in: "219")
         replacement.condition = .present
         #expect(try await asker.error(writing: replacement) == nil)
+        var update = try world.update(0, 1, to: "x")
+        update.condition = .absent
+        #expect(try await asker.error(writing: update)?.code == .conflict)
         let sooner: WireError = try await world.pause(agreement: "sees", until: 2098)
-        #expect(try await asker.error(writing: replacement) == sooner)
+        #expect(try await asker.error(writing: update) == sooner)
+        #expect(try await asker.error(writing: replacement) == nil, "its own record needs no other agreement")
         await world.stop()
     }
 

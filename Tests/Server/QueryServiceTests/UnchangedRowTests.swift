@@ -140,7 +140,7 @@ import Wire
         await world.stop()
     }
 
-    @Test func anOlderRecordIsWrittenAndACodeThatHasLeftItsListIsRefused() async throws {
+    @Test func anOlderRecordIsWrittenAndKeepsACodeThatHasLeftItsList() async throws {
         let world = try await World.logged()
         var fields: [Document] = [["name": "unit", "kind": "string", "sensitivity": "public", "codeList": "units"]]
         try await world.change(.dataset, ["code": "shops", "owner": "own", "class": "open", "fields": .array(fields)])
@@ -162,7 +162,8 @@ import Wire
         #expect(try await [unchanged(), unchanged()] == [0, 2])
         _ = try await write(
             WriteOperation(kind: .delete, dataset: world.dataset("units"), key: Array("u2".utf8)), by: owner)
-        #expect(try await refusal { try await unchanged() } == ErrorCode.schemaViolation.rawValue)
+        #expect(try await unchanged() == 2)
+        #expect(try await refusal { try await write(put("a", "u2"), by: owner) } == ErrorCode.schemaViolation.rawValue)
         await world.stop()
     }
 

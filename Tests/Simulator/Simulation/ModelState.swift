@@ -70,7 +70,9 @@ struct ModelState {
             // Only worlds with an upgrade have these datasets.
             if ["places", "stock"].contains(command.change.document["code"]) { return found(6, entry) }
             return change(command.change, entry)
-        case .level: return found(2, entry)
+        case let .level(level, _):
+            if level >= .eight { policy.knowsVersions = true }
+            return found(2, entry)
         case let .act(act, actor): return perform(act, by: actor, hasToken: false, entry, code: code)
         case let .byToken(_, .act(act, actor)): return perform(act, by: actor, hasToken: true, entry, code: code)
         case let .mark(mark):
@@ -142,7 +144,9 @@ struct ModelState {
     /// What the principal may do with the dataset at a time of the log.
     private func rights(of principal: PrincipalID, at time: LogTime) -> Rights {
         guard founded >= 5 else { return Rights(grants: []) }
-        return principal == Self.owner ? .owner : Rights(grants: principal == Self.partner ? policy.grants(at: time.milliseconds) : [])
+        guard principal != Self.owner else { return .owner }
+        let grants = principal == Self.partner ? policy.grants(at: time.milliseconds) : []
+        return Rights(grants: grants, knowsVersions: policy.knowsVersions)
     }
 
     // MARK: Sessions
@@ -206,9 +210,13 @@ struct ModelState {
             // Whole records need the right to every field; a condition tells of the whole record.
             let written = operation.kind == .update ? Set(operation.fields.map(\.id)) : Policy.fields
             guard operation.dataset == Self.dataset, rights.allows("write"), written.isSubset(of: rights.writable),
-                rights.mayAsk(operation.condition)
+                rights.mayAsk(operation.condition) || rights.hasVersions && operation.condition != .absent
             else { return .rejected(Rejection(.denied, operation: place)) }
             let record = records[operation.key]
+            if !rights.mayAsk(operation.condition) {
+                guard let record, rights.shows(record) else { return .rejected(Rejection(.conflict, operation: place)) }
+                guard rights.hasVersion(record) else { return .rejected(Rejection(.denied, operation: place)) }
+            }
             let holds =
                 switch operation.condition {
                 case .none: true

@@ -10,6 +10,9 @@ struct Policy: Equatable {
     static let fields: Set<FieldID> = [name, count]
     static let reading: Set<String> = ["get", "scan", "count", "watch", "export"]
 
+    /// Whether the level has opaque versions.
+    var knowsVersions: Bool = false
+
     enum Sharing: String { case open, sharedByDefault, sharedOnRequest }
     enum State: String { case proposed, approved, suspended, revoked }
 
@@ -152,6 +155,8 @@ struct Policy: Equatable {
 /// Rights in force at one moment, added up.
 struct Rights {
     let grants: [Policy.Grant]
+    /// `Policy.knowsVersions`.
+    var knowsVersions: Bool = false
     /// The owner's rights: everything.
     static let owner = Rights(grants: [.init(actions: Policy.reading.union(["write"]), fields: Policy.fields, rows: .every)])
 
@@ -179,6 +184,17 @@ struct Rights {
         case .absent, .present: grants.contains { $0.rows == .every && !$0.actions.isDisjoint(with: ["get", "scan", "count"]) }
         case .modifiedAt: hidesNothing
         }
+    }
+
+    /// Whether some record can have an opaque version. No right to write has a row condition here.
+    var hasVersions: Bool {
+        let gotten = grants.filter { $0.actions.contains("get") }.flatMap(\.fields)
+        return knowsVersions && !hidesNothing && writable == Policy.fields && Set(gotten) == Policy.fields
+    }
+
+    /// Whether this record has one.
+    func hasVersion(_ record: ModelState.Record) -> Bool {
+        hasVersions && shown(of: record, for: "get") == Policy.fields
     }
 
     /// The fields that the record shows for the action; nil if it is hidden.

@@ -40,7 +40,8 @@ struct RightsHistory {
         let time = times[Int(index.rawValue) - 1]
         return Moment(
             index: index, policyIndex: at.policyIndex, isKnown: at.policy.isActive == true,
-            rights: Rights(grants: at.policy.grants(at: time)), keepsChanges: at.policy.keepsChanges, time: time,
+            rights: Rights(grants: at.policy.grants(at: time), knowsVersions: at.policy.knowsVersions),
+            keepsChanges: at.policy.keepsChanges, time: time,
             resumed: at.policy.resumed(by: time), agreements: at.policy.agreements)
     }
 

@@ -9,6 +9,9 @@ struct Shown: Equatable {
     var fields: [FieldID: Value]
     var modifiedAt: LogIndex
 
+    /// Stands for every opaque version.
+    static let version: LogIndex = LogIndex(1 << 46)
+
     /// What the oracle wants shown of a record that shows these fields: no field that the partner may neither see nor write,
     /// null and absent alike.
     init(_ record: ModelState.Record, fields shown: Set<FieldID>, rights: Rights) {
@@ -34,7 +37,7 @@ struct Shown: Equatable {
             }
             guard bytes.count == RecordLayout.headerBytes + record.fieldCount * RecordLayout.entryBytes + content else { return nil }
             fields = all
-            modifiedAt = record.modifiedAt
+            modifiedAt = min(record.modifiedAt, Self.version)
         } catch { return nil }
     }
 }
@@ -91,7 +94,8 @@ extension World {
             return
         }
         guard let bytes else { return fail("\(place) hides \(name) from the partner, which may see it") }
-        let wanted = Shown(known, fields: fields, rights: moment.rights)
+        var wanted = Shown(known, fields: fields, rights: moment.rights)
+        if action == "get", moment.rights.hasVersion(known) { wanted.modifiedAt = Shown.version }
         if Shown(bytes) != wanted { fail("\(place) shows of \(name) \(Shown(bytes).map { "\($0)" } ?? "no record"), the oracle allows \(wanted)") }
         if wanted.fields.values.contains(.withheld) { counts.withheld += 1 } else { counts.shown += 1 }
     }

@@ -123,7 +123,7 @@ import Testing
             (.update, [.init(FieldID(4), .int64(0))]), (.delete, []),
         ]
         let stop = WriteOperation(kind: .delete, dataset: dataset, key: [], fields: [])
-        var probes: [(text: String, entry: LogEntry)] = []
+        var probes: [(text: String, isAsIfAbsent: Bool, entry: LogEntry)] = []
         for key in ["219", "213", "new"] {
             let isShown = try world.get("houses", key, as: "b/sys") != nil
             for (place, (kind, fields)) in changes.enumerated() {
@@ -135,7 +135,10 @@ import Testing
                     let write = WriteCommand(
                         principal: principal, session: .none, sequence: 0, policyIndex: LogIndex(0),
                         operations: [operation, stop])
-                    probes.append(("write \(place) of \(key) if \(condition)", world.entry(.write(write))))
+                    // A hidden record fails these as an absent one does, until an agreement shows it.
+                    let isAsIfAbsent = key != "new" && !isShown && condition != .absent
+                    let text = "write \(place) of \(key) if \(condition)"
+                    probes.append((text, isAsIfAbsent, world.entry(.write(write))))
                 }
             }
         }
@@ -143,7 +146,7 @@ import Testing
         for (probe, outcome) in zip(probes, try world.store.apply(probes.map(\.entry))) {
             guard case let .rejected(rejection)? = outcome else { throw TwinWorlds.Unexpected() }
             if rejection.operation == 1 { rights.insert(probe.text) }
-            if rejection.reason == .conflict { rights.insert("conflict of " + probe.text) }
+            if rejection.reason == .conflict, !probe.isAsIfAbsent { rights.insert("conflict of " + probe.text) }
         }
         return rights
     }

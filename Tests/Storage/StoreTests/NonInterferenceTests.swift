@@ -18,6 +18,7 @@ import Testing
         case get([UInt8], Actions, requested: FieldMask?)
         case scan(ScanProbe)
         case filter(String)
+        case match([UInt8], [(name: String, text: String)])
     }
 
     struct ScanProbe {
@@ -102,6 +103,16 @@ import Testing
         for key in TwinWorlds.keys + [Array("absent".utf8)] {
             for action in TwinWorlds.reading { probes.append(.get(key, action, requested: Bool.random(using: &twins.random) ? nil : mask(twins))) }
         }
+        // The values that one of the worlds has, whether the record is hidden or not.
+        for grant in twins.plan.grants where grant.actions.contains(.match) {
+            for key in TwinWorlds.keys {
+                let record = try? twins.left.get("houses", String(decoding: key, as: UTF8.self))
+                let values = grant.fields.fields.map {
+                    (TwinWorlds.names[Int($0.rawValue) - 1], record?[$0]?.text ?? "")
+                }
+                probes.append(.match(key, values))
+            }
+        }
         for _ in 0..<12 {
             let key = TwinWorlds.keys.randomElement(using: &twins.random)!
             probes.append(
@@ -150,6 +161,8 @@ import Testing
                     return out
                 }
                 return bytes.map { [1, 1] + $0 } ?? [0]
+            case let .match(key, values):
+                return [try view.answer(values, about: key, through: plan).map { $0 ? 1 : 0 } ?? 2]
             case let .scan(probe): return try Self.scan(probe, view, plan)
             case let .filter(text):
                 do throws(ConditionError) {
@@ -208,7 +221,10 @@ import Testing
 
     private func operation(_ twins: TwinWorlds) -> WriteOperation {
         let kind: WriteOperation.Kind = [.put, .update, .update, .delete].randomElement(using: &twins.random)!
-        let conditions: [WriteCondition] = [.none, .none, .none, .absent, .present, .modifiedAt(LogIndex(20))]
+        let key = TwinWorlds.keys.randomElement(using: &twins.random)!
+        let seen = try? twins.left.get("houses", String(decoding: key, as: UTF8.self), as: TwinWorlds.principal)
+        let version = seen?.version ?? LogIndex(20)
+        let conditions: [WriteCondition] = [.none, .none, .none, .absent, .present, .modifiedAt(version)]
         var fields = (1...7).filter { _ in Int.random(in: 0..<3, using: &twins.random) == 0 }
         if kind == .put, Bool.random(using: &twins.random) { fields = twins.plan.writable.fields.map { Int($0.rawValue) } }
         if Int.random(in: 0..<10, using: &twins.random) == 0 { fields.append(9) }
@@ -217,11 +233,11 @@ import Testing
         let values = fields.map { field -> WriteOperation.Field in
             var value: Value = field > 7 ? .null : twins.value(of: field)
             if Int.random(in: 0..<30, using: &twins.random) == 0 { value = .string(String(repeating: "w", count: Limits.fieldBytes + 1)) }
-            if field == 6, Bool.random(using: &twins.random) { value = .string(["c1", "c2", "c3", "zz"].randomElement(using: &twins.random)!) }
+            if field == 6, Bool.random(using: &twins.random) { value = .string(["c0", "c0", "c1", "c2", "c3", "zz"].randomElement(using: &twins.random)!) }
             return .init(FieldID(UInt16(field)), value)
         }
         return WriteOperation(
-            kind: kind, dataset: twins.plan.dataset, key: TwinWorlds.keys.randomElement(using: &twins.random)!,
+            kind: kind, dataset: twins.plan.dataset, key: key,
             condition: conditions.randomElement(using: &twins.random)!, fields: values)
     }
 }

@@ -10,7 +10,7 @@ import Records
 ///
 /// What is kept equal, since it shows by design: fields that a row condition of the principal looks at, in records that it sees (whether
 /// the condition holds is what it is told). Updates of such a field by the principal itself are left out: they open a record that it sees
-/// in part, which whoever agrees to such a right means.
+/// in part, which whoever agrees to such a right means. The fields of `match` are equal in the records that it covers.
 final class TwinWorlds {
     let seed: UInt64
     var random: SeededRandom
@@ -21,6 +21,8 @@ final class TwinWorlds {
     private let before: [CatalogueChange], after: [CatalogueChange]
     private let openList: Bool
     private var fillers = 0
+    /// Whether the first records are written. Only they get the unit `c0`, which the newest level then retires.
+    private var hasRecords: Bool = false
 
     static let keys = ["a", "a1", "a2", "b", "b1", "b11", "b2", "c", "d1", "d2", "đ", "e"].map { Array($0.utf8) }
     static let principal = "b/sys"
@@ -99,19 +101,23 @@ final class TwinWorlds {
         // From the next level on a field goes by name alone.
         let removed = deletes && level > .first ? [5] : []
         let second = houses(sharing, deletes ? [1, 2, 3, 4, 6, 7] : Array(1...7), removed: removed)
-        return agreementsFirst ? (before + agreements, [second]) : (before, [second] + agreements)
+        let merger = CatalogueChange(kind: .dataset, document: ["code": "units", "successors": ["c0": "c1"]])
+        let later = level.answersQuestions ? [second, merger] : [second]
+        return agreementsFirst ? (before + agreements, later) : (before, later + agreements)
     }
 
     private static func agreements(fields: [Int], level: Level, _ random: inout SeededRandom) -> [CatalogueChange] {
         let conditions = [
             "district = $principal.district", "amount > 2", "owner = 'x'", "NOT owner = 'x'", "owner IS NULL", "mark = 'm'", "mark IS NULL",
             "amount >= 1 AND district IN ('219', '213')", "unit IS NOT NULL OR owner = 'y'", "district STARTS WITH '21'",
+            "unit = 'c1'", "unit <> 'c0' OR amount > 2",
         ].filter { fields.contains(5) || !$0.contains("mark") }
         var all: [CatalogueChange] = []
         for number in 0..<Int.random(in: 1...5, using: &random) {
             let writes = Int.random(in: 0..<3, using: &random) == 0
             var actions = writes ? ["write"] : ["get", "scan", "count", "watch", "export"].filter { _ in Int.random(in: 0..<3, using: &random) > 0 }
             if writes, Bool.random(using: &random) { actions += ["get", "scan"] }
+            if !writes, level.answersQuestions, Int.random(in: 0..<3, using: &random) == 0 { actions.append("match") }
             if actions.isEmpty { actions = ["get"] }
             var some = fields.filter { _ in Bool.random(using: &random) }
             if some.isEmpty { some = [1] }
@@ -120,6 +126,7 @@ final class TwinWorlds {
                 .init("actions", .array(actions.map { .string($0) })),
                 .init("fields", Int.random(in: 0..<3, using: &random) == 0 ? "*" : .array(some.map { .string(names[$0 - 1]) })),
             ]
+            if actions.contains("match") { members.append(.init("recordsADay", 100)) }
             members.append(Bool.random(using: &random) ? .init("consumer", .string(principal)) : .init("consumerAgency", "b"))
             if !writes || level > .first, Int.random(in: 0..<4, using: &random) > 0 {
                 members.append(.init("where", .string(conditions.randomElement(using: &random)!)))
@@ -172,10 +179,11 @@ final class TwinWorlds {
                 ])
         }
         for (world, code) in [(left, "c2"), (right, "c3")] {
-            _ = try world.write([world.put("units", "c1", [])])
+            _ = try world.write([world.put("units", "c0", []), world.put("units", "c1", [])])
             _ = try world.write([world.put("units", openList ? "c2" : code, [])])
         }
         for key in Self.keys where Int.random(in: 0..<6, using: &random) > 0 { try makeTwins(key) }
+        hasRecords = true
         for item in after { try change(item) }
         for _ in 0..<8 { try changeHidden(Self.keys.randomElement(using: &random)!) }
     }
@@ -185,6 +193,7 @@ final class TwinWorlds {
     func value(of field: Int) -> Value {
         if Int.random(in: 0..<5, using: &random) == 0 { return .null }
         if Self.kinds[field - 1] == .int64 { return .int64(Int64.random(in: 0...4, using: &random)) }
+        if field == 6, !hasRecords, Bool.random(using: &random) { return .string("c0") }
         // Now and then as long as the field allows.
         if Self.texts[field - 1].isEmpty, Int.random(in: 0..<8, using: &random) == 0 { return .string(String(repeating: "o", count: Limits.fieldBytes)) }
         let texts = Self.texts[field - 1].split(separator: " ").map(String.init)
@@ -197,11 +206,11 @@ final class TwinWorlds {
             fields: fields.map { (FieldID(UInt16($0.key)), $0.value, Self.kinds[$0.key - 1]) })
     }
 
-    /// What each reading action shows of the record; nil where it is hidden.
+    /// What each reading action shows and `match` compares of the record; nil where it is hidden.
     private func masks(_ key: [UInt8], _ fields: [Int: Value]) throws -> [FieldMask?] {
         let bytes = encoded(key, fields)
         let view = try RecordView(bytes.span.bytes)
-        return Self.reading.map { plan.mask(of: view, for: $0) }
+        return (Self.reading + [.match]).map { plan.mask(of: view, for: $0) }
     }
 
     /// The fields of a record that may differ.

@@ -64,8 +64,10 @@ package struct DisclosureRig: Sendable {
         var objections = life.complaints.withLock { $0 }
         let files = try LogFile.all(in: DisclosureLife.folder, on: life.disk)
         if Set(files.map(\.log)).count != 1 { objections.append("the files are not of one log") }
-        for name in try life.disk.names(in: DisclosureLife.folder) where !name.hasSuffix(".jsonl.gz") {
-            objections.append("\(name) is not compressed")
+        let names = try life.disk.names(in: DisclosureLife.folder)
+        for name in names where !name.hasSuffix(".jsonl.gz") {
+            let isSummary = name.hasSuffix(".summary") && names.contains(name.dropLast("summary".count) + "jsonl.gz")
+            if !isSummary { objections.append("\(name) is neither compressed nor the summary of a compressed file") }
         }
         var keys: [String] = []
         for file in files {
