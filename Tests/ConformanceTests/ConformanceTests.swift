@@ -140,7 +140,8 @@ import Testing
             let found = JSONWriter.compact(answer).prefix(600)
             Issue.record("\(program.name): \(line)\nanswered \(found)\n\(difference)\n\(program.messages)")
         }
-        if let name = step.name { program.saved[name] = answer["since"] ?? answer["index"] ?? .int(0) }
+        let kept = answer["since"] ?? answer["version"] ?? answer["index"]
+        if let name = step.name { program.saved[name] = kept ?? .int(0) }
     }
 
     /// The vectors of the protocol, and what the Python client refuses by itself.

@@ -10,7 +10,7 @@ struct Step {
     var caller: String? { given["as"]?.string }
     /// What its answer must have; nil: no error.
     let expected: Document?
-    /// The name under which the answer's position or index is kept.
+    /// The name under which the answer's position, version or index is kept.
     let name: String?
     /// What the runner does to the cluster; nil in a step for a program.
     let event: Document?

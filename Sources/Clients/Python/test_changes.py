@@ -14,7 +14,7 @@ def error(number, kind):
 
 
 class Scripted(AtANode):
-    """A node with one dataset of texts. The next function of `script`, if any, answers each write, scan or count."""
+    """A node with one dataset of texts. The next function of `script`, if any, answers each write or read."""
 
     def setUp(self):
         self.fields, self.policy = ["name", "owner"], 10
@@ -33,7 +33,7 @@ class Scripted(AtANode):
         if opcode == _frames.PUT:
             # Sequence number, first field, and the policy index that it was described at.
             self.writes.append(struct.unpack_from(">Q13xH", body, 17) + struct.unpack(">Q", body[-8:]))
-        if opcode in (_frames.PUT, _frames.SCAN, _frames.COUNT, _frames.STEWARD) and self.script:
+        if opcode in (_frames.PUT, _frames.SCAN, _frames.COUNT, _frames.MATCH, _frames.STEWARD) and self.script:
             kind, answer = self.script.pop(0)(body)
         elif opcode in (_frames.PUT, _frames.BATCH):
             kind, answer = _frames.WRITTEN, self.info() + struct.pack(">Q", 99)

@@ -18,7 +18,7 @@ OPCODES = {
     name: getattr(_frames, name)
     for name in (
         "HELLO BIND PING CANCEL OPEN_SESSION DESCRIBE GET MULTIGET SCAN SCAN_CREDIT COUNT "
-        "PUT UPDATE DELETE BATCH WATCH CHANGES "
+        "PUT UPDATE DELETE BATCH WATCH CHANGES MATCH MATCHED "
         "WELCOME BOUND PONG SESSION DESCRIPTION RECORD RECORDS SCAN_BATCH COUNTED WRITTEN GOAWAY ERROR"
     ).split()
 }
@@ -126,6 +126,7 @@ REQUESTS = {
     ),
     "SCAN_CREDIT": lambda v: v["batches"].to_bytes(2, "big"),
     "COUNT": lambda v: preamble(v) + selection(v) + token(v) + _requests.encode_column(v.get("group", "")),
+    "MATCH": lambda v: preamble(v) + _requests.encode_match(v["key"], [(e["name"], e["text"]) for e in v["values"]]),
     "WATCH": lambda v: (
         preamble(v)
         + _requests.encode_watch(
@@ -251,6 +252,7 @@ ANSWERS = {
     "RECORDS": records,
     "SCAN_BATCH": scan_batch,
     "COUNTED": counted,
+    "MATCHED": lambda data: {"info": info(data), "yes": _answers.decode_matched(data).is_yes},
     "CHANGES": changes,
     "WRITTEN": lambda data: {"info": info(data), "index": int.from_bytes(data[32:40], "big")},
     "ERROR": error,
@@ -340,6 +342,8 @@ class Vectors(unittest.TestCase):
                 )
                 self.assertEqual(found, {str(each["id"]): value_of(each) for each in vector["fields"]})
                 self.assertEqual((found.key, found.index), (vector["key"], vector["modifiedAt"]))
+                self.assertEqual(found.version, vector.get("version", found.index))
+                self.assertEqual(found.changed is None, vector["filtered"])
                 if found.index:
                     self.assertEqual(round(found.changed.timestamp() * 1000), vector["modifiedTime"])
 

@@ -23,6 +23,7 @@ struct Caller: Sendable {
     private func answer(_ step: Document) async throws(KhoError) -> Document {
         var dataset = client.dataset(step.string("dataset"), deadline: step["deadline"]?.int.map { .seconds($0) })
         if let age = step["maxAge"]?.int { dataset.consistency = .stale(maxAgeMilliseconds: UInt32(age * 1_000)) }
+        dataset.context.caseNumber = step.string("case")
         let (key, fields) = (step.string("key"), step["fields"]?.array?.compactMap(\.string))
         let (prefix, from, to) = (step.string("prefix"), step.string("from"), step["to"]?.string)
         switch step.string("do") {
@@ -39,8 +40,12 @@ struct Caller: Sendable {
             let found = try await dataset.get(key, fields: fields)
             return [
                 "record": found?.document ?? .null, "index": .int(Int64(found?.modifiedAt?.rawValue ?? 0)),
+                "version": .int(Int64(found?.version?.rawValue ?? 0)),
                 "disclosed": .bool((found?.disclosure ?? 0) != 0), "disclosures": [id(found)],
             ]
+        case "match":
+            let answer = try await dataset.matchAnswer(key, try step.record())
+            return ["match": .bool(answer.isYes), "disclosed": .bool(answer.disclosure != 0)]
         case "multiGet":
             let found = try await dataset.getMany(step["keys"]?.array?.compactMap(\.string) ?? [], fields: fields)
             return ["records": .array(found.map { $0?.document ?? .null }), "disclosures": .array(found.map(id))]

@@ -177,6 +177,8 @@ import Testing
             #expect(record.schemaVersion == UInt32(try json["schemaVersion"].number), "\(description)")
             let filtered = try json["filtered"].truth
             #expect(record.modifiedAt == (filtered ? nil : LogIndex(UInt64(try json["modifiedAt"].number))), "\(description)")
+            let opaque = try json.find("version").map { LogIndex(UInt64(try $0.number)) }
+            #expect(record.version == opaque ?? record.modifiedAt, "\(description)")
             let fields = try json["fields"].list.map {
                 Record.Field(id: FieldID(UInt16(try $0["id"].number)), value: try Value(vector: $0))
             }

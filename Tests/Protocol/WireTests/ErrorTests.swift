@@ -22,6 +22,10 @@ import Testing
         for (error, name, status) in [(WireError.noChanges, "NO_CHANGES", 400), (.noIndex, "NO_INDEX", 400), (.duplicate, "DUPLICATE", 409)] {
             #expect(text.contains("| \(error.number) | `\(name)` | 6 | 0 | \(status) | \(error.english) | \(error.vietnamese) |"))
         }
+        for (error, name) in [(WireError.caseRequired, "CASE_REQUIRED"), (.keyStopped, "KEY_STOPPED")] {
+            let numbers = "\(error.errorClass.rawValue) | \(error.retry.rawValue) | \(error.errorClass.httpStatus)"
+            #expect(text.contains("| \(error.number) | `\(name)` | \(numbers) | \(error.english) | \(error.vietnamese) |"))
+        }
         for opcode in Opcode.allCases {
             let number = "0x" + Hex.encode([opcode.rawValue]).uppercased()
             #expect(text.contains("| \(number) | `\(opcode.specName)` |"), "docs/internals/protocol.md lacks \(number) \(opcode.specName)")

@@ -101,6 +101,8 @@ extension DatasetSummary {
         self.init(ownerName: try json["ownerName"].text, figures: figures)
         keepsChanges = try json.find("changes")?.truth ?? false
         orders = try json.find("orders")?.list.map { try $0.text } ?? []
+        let pairs = try json.find("successors")?.list.map { try CodeSuccessors.Pair($0["retired"].text, $0["successor"].text) }
+        successors = CodeSuccessors(pairs ?? []) ?? CodeSuccessors()
         guard let said = json.find("about") else { return }
         var about = AboutDataset()
         about.keywords = try said["keywords"].list.map { try $0.text }
@@ -198,6 +200,10 @@ func message(_ opcode: Opcode, _ v: JSON) throws -> any WireMessage {
             return Counted.Group(value: value, records: UInt64(try group["records"].number))
         }
         return Counted(info: try info(), records: UInt64(try v["records"].number), token: try v["token"].hex, groups: groups)
+    case .match:
+        let values = try v["values"].list.map { Match.Pair(try $0["name"].text, try $0["text"].text) }
+        return Match(preamble: try preamble(), key: try v["key"].utf8, values: values)
+    case .matched: return Matched(info: try info(), isYes: try v["yes"].truth)
     case .put, .update, .delete, .batch:
         var write = Write(
             batch: try v["operations"].list.map(WriteOperation.init(vector:)), preamble: try preamble(),
@@ -271,6 +277,8 @@ func decode(_ opcode: Opcode, _ body: [UInt8]) throws(DecodingError) -> any Wire
     case .scanBatch: try ScanBatch(decoding: body)
     case .count: try Count(decoding: body)
     case .counted: try Counted(decoding: body)
+    case .match: try Match(decoding: body)
+    case .matched: try Matched(decoding: body)
     case .put, .update, .delete, .batch: try body.reading { reader throws(DecodingError) in try Write(opcode: opcode, from: &reader) }
     case .written: try Written(decoding: body)
     case .load: try LoadRequest(decoding: body)

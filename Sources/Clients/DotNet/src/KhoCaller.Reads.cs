@@ -26,6 +26,25 @@ public partial class KhoCaller
             Settings, "get_many", dataset, call => new MultiLookup(dataset, keys, fields).ReadAllAsync(call),
             cancellationToken);
 
+    /// <summary>Returns whether a record has these values. A hidden or absent record gives false too.</summary>
+    /// <remarks>
+    /// The caller needs <see cref="KhoActions.Match"/>, and gives exactly the fields of its agreement; the owner gives
+    /// any. Texts are compared without regard to case, spacing and the place of a tone mark. A <see cref="DateTime"/>
+    /// at midnight of unspecified kind is a date. The answer is linearizable, whatever the max age.
+    /// </remarks>
+    public virtual async Task<bool> MatchAsync(
+        string dataset, string key, IReadOnlyDictionary<string, object?> values,
+        CancellationToken cancellationToken = default) =>
+        (await MatchAnswerAsync(dataset, key, values, cancellationToken).ConfigureAwait(false)).IsYes;
+
+    /// <summary>Returns the answer of <see cref="MatchAsync"/> with its id in the disclosure log.</summary>
+    public virtual Task<(bool IsYes, long Disclosure)> MatchAnswerAsync(
+        string dataset, string key, IReadOnlyDictionary<string, object?> values,
+        CancellationToken cancellationToken = default) =>
+        Call.RunAsync(
+            Settings.Linearizable, "match", dataset, call => new Matching(dataset, key, values).RunAsync(call),
+            cancellationToken);
+
     /// <summary>Streams the selected records in constant memory. Leaving the loop ends the scan at the node.</summary>
     /// <remarks>
     /// The deadline applies to each batch. A scan survives the loss of its node and changes of the catalogue. With

@@ -14,6 +14,7 @@ internal static class Limits
     public const int TokenBytes = 8_192;
     public const int PositionBytes = 1_024;
     public const int MultiGetKeys = 1_024;
+    public const int MatchValueBytes = 1_000;
     public const int BatchOperations = 4_096;
     public const int WatchRows = 4_096;
     public const int RequestsInFlight = 4_096;

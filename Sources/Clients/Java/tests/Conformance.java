@@ -30,6 +30,7 @@ import vn.kho.Field;
 import vn.kho.Kho;
 import vn.kho.KhoException;
 import vn.kho.KhoRecord;
+import vn.kho.MatchAnswer;
 import vn.kho.Query;
 import vn.kho.Scan;
 import vn.kho.Watch;
@@ -92,6 +93,7 @@ public final class Conformance {
     private Map<String, Object> answer(Caller caller, Map<String, Object> step) {
         if (step.get("abandon") instanceof Number seconds) return abandon(caller, step, seconds.doubleValue());
         if (step.get("deadline") instanceof Long seconds) caller = caller.deadline(Duration.ofSeconds(seconds));
+        if (step.get("case") instanceof String number) caller = caller.caseNumber(number);
         if (step.get("maxAge") instanceof Long seconds) caller = caller.maxAge(Duration.ofSeconds(seconds));
         try {
             return perform(caller, step);
@@ -127,8 +129,14 @@ public final class Conformance {
                 KhoRecord record = (fields == null ? caller.get(dataset, key) : caller.get(dataset, key, fields)).orElse(null);
                 answer.put("record", record(record));
                 answer.put("index", record == null ? 0 : record.index());
+                answer.put("version", record == null ? 0 : record.version());
                 answer.put("disclosed", record != null && record.disclosure() != 0);
                 answer.put("disclosures", List.of(id(record)));
+            }
+            case "match" -> {
+                MatchAnswer matched = caller.matchAnswer(dataset, key, values(step));
+                answer.put("match", matched.isYes());
+                answer.put("disclosed", matched.disclosure() != 0);
             }
             case "multiGet" -> {
                 List<String> keys = (List<String>) step.get("keys");
@@ -225,8 +233,7 @@ public final class Conformance {
     private static Write write(Map<String, Object> step) {
         String dataset = (String) step.get("dataset");
         String key = (String) step.get("key");
-        Map<String, Object> values = new LinkedHashMap<>();
-        if (step.get("record") instanceof Map<?, ?> given) given.forEach((name, value) -> values.put((String) name, value(value)));
+        Map<String, Object> values = values(step);
         Write write = switch ((String) step.get("do")) {
             case "put" -> Write.put(dataset, key, values);
             case "update" -> Write.update(dataset, key, values);
@@ -236,6 +243,14 @@ public final class Conformance {
         Object condition = step.get("if");
         if (condition instanceof Long index) return write.ifModifiedAt(index);
         return condition == null ? write : condition.equals("absent") ? write.ifAbsent() : write.ifPresent();
+    }
+
+    private static Map<String, Object> values(Map<String, Object> step) {
+        Map<String, Object> values = new LinkedHashMap<>();
+        if (step.get("record") instanceof Map<?, ?> given) {
+            given.forEach((name, value) -> values.put((String) name, value(value)));
+        }
+        return values;
     }
 
     /** A value of a step as a program has it. */
@@ -287,7 +302,8 @@ public final class Conformance {
         members.put("owner", it.owner());
         members.put("keyName", it.keyName());
         members.put("class", it.sharing().ordinal() + 1);
-        members.put("actions", it.actions().stream().mapToInt(action -> 1 << action.ordinal()).sum() + (it.mayProbe() ? 64 : 0));
+        members.put("actions", it.actions().stream().mapToInt(action -> 1 << action.ordinal()).sum()
+                + (it.mayProbe() ? 64 : 0) + (it.mayMatch() ? 128 : 0));
         members.put("fields", fields);
         members.put("writeOnly", it.fields().stream().filter(Field::isWriteOnly).map(Field::name).toList());
         return members;

@@ -11,7 +11,7 @@ from typing import Any, Final
 
 from ._errors import BAD_BODY, CLASSES, NEVER, SAME_SEQUENCE, KhoError, OutcomeUnknown, Violation
 from ._scalars import read_date
-from ._values import Action, Dataset, Field, Sensitivity, Sharing
+from ._values import Action, Dataset, Field, MatchAnswer, Sensitivity, Sharing
 
 
 def _document(data: bytes, at: int = 0, depth: int = 16) -> tuple[Any, int]:
@@ -298,6 +298,12 @@ class Batch:
 
 
 _U16, _U32, _U8_U16 = struct.Struct(">H"), struct.Struct(">I"), struct.Struct(">BH")
+
+
+def decode_matched(data: bytes) -> MatchAnswer:
+    body = Body(data)
+    info = Info.decoded(body.take(Info.SIZE))
+    return MatchAnswer(body.truth(), info.disclosure)
 
 
 def decode_counted(data: bytes, grouped: bool) -> tuple[Info, int, bytes, list[tuple[Any, int]]]:

@@ -54,6 +54,8 @@ class DatasetCalls:
         self.code = code
         self.get = functools.partial(caller.get, code)
         self.get_many = functools.partial(caller.get_many, code)
+        self.match = functools.partial(caller.match, code)
+        self.match_answer = functools.partial(caller.match_answer, code)
         self.count = functools.partial(caller.count, code)
         self.count_by = functools.partial(caller.count_by, code)
         self.scan = functools.partial(caller.scan, code)

@@ -88,14 +88,16 @@ class Conflict(KhoError):
 
 class Invalid(KhoError, ValueError):
     """The call cannot be carried out as it is: a value, a name or a condition is wrong, or something is too large.
-    With the number 3009 no index serves the order; with 3010 another record has a value that must be unique."""
+    With the number 3009 no index serves the order; with 3010 another record has a value that must be unique;
+    with 3015 the agreement requires a case number: see `stating`."""
 
     _number = 3005
 
 
 class Unavailable(KhoError):
     """No node could do it before the deadline. Nothing was written. The same call may be made again; with the
-    number 4002, an agreement's daily limit, only after midnight in Vietnam."""
+    number 4002, an agreement's daily limit, or 4004, too many noes of `match` about one key, only after midnight in
+    Vietnam."""
 
     _number = 5001
 

@@ -1,4 +1,4 @@
-"""Gets, scans, counts and changes."""
+"""Gets, matches, scans, counts and changes."""
 
 from __future__ import annotations
 
@@ -8,7 +8,7 @@ import importlib
 import math
 import struct
 import time
-from collections.abc import Callable, Iterable, Iterator
+from collections.abc import Callable, Iterable, Iterator, Mapping
 from typing import Any, Final
 
 from ._answers import (
@@ -19,6 +19,7 @@ from ._answers import (
     decode_description,
     decode_found,
     decode_lapse,
+    decode_matched,
     decoded,
 )
 from ._asking import Asker
@@ -32,6 +33,8 @@ from ._frames import (
     DESCRIBE,
     DESCRIPTION,
     GET,
+    MATCH,
+    MATCHED,
     MULTIGET,
     RECORD,
     RECORDS,
@@ -40,17 +43,18 @@ from ._frames import (
     WATCH,
 )
 from ._known import Answer, Known
-from ._records import DTYPES, decode_record, pandas_series
+from ._records import DTYPES, decode_record, pandas_series, question_text
 from ._requests import (
     bytes16,
     checked_texts,
     encode_column,
     encode_key,
+    encode_match,
     encode_preamble,
     encode_selection,
     encode_watch,
 )
-from ._values import WITHHELD, Change, Changes, Dataset, Hidden, Record, Value
+from ._values import WITHHELD, Change, Changes, Dataset, Hidden, MatchAnswer, Record, Value
 
 #: The records of a count, and those of each group.
 _Tally = tuple[int, dict[Any, int]]
@@ -199,6 +203,30 @@ class Reader(Asker):
         while len(records) < len(encoded):
             records += reading.ask(ask)
         return records
+
+    def match(self, dataset: str, key: str, values: Mapping[str, Value], *, deadline: float | None = None) -> bool:
+        """Whether the record has these values. A hidden or absent record gives False too.
+
+        The caller needs the action `match`, and gives exactly the fields of its agreement; the owner gives any. Texts
+        are compared without regard to case, spacing and the place of a tone mark."""
+        return self.match_answer(dataset, key, values, deadline=deadline).is_yes
+
+    def match_answer(
+        self, dataset: str, key: str, values: Mapping[str, Value], *, deadline: float | None = None
+    ) -> MatchAnswer:
+        """`match`, with the id under which the disclosure log has the question."""
+        question = encode_match(key, [(name, question_text(value)) for name, value in values.items()])
+        attempt = self._attempt(deadline)
+        reading = _Reading(self, dataset, None, attempt)
+        # An answered question is never repeated: the node resolves the names, and counts each no.
+        while True:
+            head = encode_preamble(reading.known.dataset.number, context=self._context)
+            try:
+                answer: MatchAnswer = decoded(decode_matched, self._ask(MATCH, head + question, MATCHED, attempt))
+                return answer
+            except Denied as error:
+                if not reading.has_changed(error):
+                    raise
 
     def count(
         self,

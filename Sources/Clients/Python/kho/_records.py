@@ -7,14 +7,14 @@ import decimal
 import math
 import struct
 import sys
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable, Mapping, Sequence
 from typing import Any, Final
 
 from ._answers import Body
 from ._errors import BAD_BODY, Invalid, Violation, utf8
 from ._requests import bytes16
 from ._scalars import DAYS, milliseconds_of, moment_of, plain_value, read_date, read_int
-from ._values import MASKED, WITHHELD, Hidden, Record, Value
+from ._values import MASKED, WITHHELD, Hidden, Record, Value, quote
 
 _EXACT: Final = decimal.Context(prec=40)
 
@@ -59,7 +59,8 @@ def decode_record(
     record = Record(nothing)
     try:
         record.key = key.decode()
-        form, _, count, _, record.index, record._time, _, size = _RECORD_HEAD.unpack_from(data, start)
+        form, flags, count, _, record.version, record._time, _, size = _RECORD_HEAD.unpack_from(data, start)
+        record.index = 0 if flags & 1 else record.version
         place = start + 32 + 8 * count
         if form != 1 or place + size > end:
             raise Violation(BAD_BODY)
@@ -164,6 +165,25 @@ def encode_value(value: Value, kind: str, scale: int) -> tuple[int, bytes | None
     if isinstance(value, Hidden):
         raise Invalid("a withheld or masked value cannot be written: leave the field out of an update")
     raise Invalid(f"a value cannot be of the type {type(value).__name__}")
+
+
+def question_text(value: Value) -> str:
+    """A value as MATCH sends it. The field's kind is unknown, so a number has no more places than it needs, and
+    midnight without a time zone is a date."""
+    value = plain_value(value)
+    is_naive = isinstance(value, datetime.datetime) and value.tzinfo is None
+    value = _fitted(value, "date" if is_naive else "")
+    if value is None or isinstance(value, str):
+        return value or ""
+    if isinstance(value, bool):
+        return "true" if value else "false"
+    if isinstance(value, Sequence) and not isinstance(value, bytes | bytearray | memoryview):
+        if not all(isinstance(each, str) and "|" not in each for each in value):
+            raise Invalid("in a question, the elements of a list are texts without |")
+        return "|".join(value)
+    if isinstance(value, Iterable) and not isinstance(value, Sequence):
+        raise Invalid(f"a value cannot be of the type {type(value).__name__}")
+    return quote(decimal.Decimal(repr(value)) if isinstance(value, float) else value).strip("'")
 
 
 def _unscaled(value: decimal.Decimal, scale: int) -> tuple[int, int]:

@@ -80,6 +80,14 @@ def encode_column(text: str) -> bytes:
     return b"" if text == "" else bytes16(utf8(text, 200, "an order or a group"))
 
 
+def encode_match(key: str, texts: Sequence[tuple[str, str]]) -> bytes:
+    """What follows the preamble of MATCH. `texts`: names of fields, each with a value as text."""
+    if not 0 < len(texts) <= 255:
+        raise Invalid("a question has 1 to 255 values")
+    pairs = [bytes16(utf8(name, 200, "a field's name")) + bytes16(utf8(text, 1000, name)) for name, text in texts]
+    return encode_key(key) + len(pairs).to_bytes(2, "big") + b"".join(pairs)
+
+
 def encode_watch(prefix: str, from_now: bool, milliseconds: int, rows: int, position: bytes) -> bytes:
     """What follows the preamble of WATCH."""
     head = bytes16(utf8(prefix, 507, "a prefix"))
@@ -99,7 +107,7 @@ def encode_operation(
     elif isinstance(condition, int) and not isinstance(condition, bool) and 0 < condition < 1 << 64:
         when = b"\3" + condition.to_bytes(8, "big")
     else:
-        raise Invalid(f"a condition is 'absent', 'present' or the index of a record, not {condition!r}")
+        raise Invalid(f"a condition is 'absent', 'present' or the version of a record, not {condition!r}")
     parts = [
         struct.pack(">HBi", number, kind, -1 if content is None else len(content)) + (content or b"")
         for number, kind, content in fields

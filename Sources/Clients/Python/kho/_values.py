@@ -50,19 +50,22 @@ Value = (
     | Sequence[str]
     | Hidden
 )
-#: What must hold of a record before it is written: there is none, there is one, or its last change has this index.
+#: What must hold of a record before it is written: there is none, there is one, or it has this `Record.version`.
 Condition = None | Literal["absent", "present"] | int
 
 
 class Record(dict[str, Value]):
     """A record: its fields by their names, those without a value too."""
 
-    __slots__ = ("key", "index", "disclosure", "_time")
+    __slots__ = ("key", "index", "version", "disclosure", "_time")
 
     #: The record's key.
     key: str
     #: The place of its last change in the cluster's log, for `condition`; 0 if the caller is not shown every field.
     index: int
+    #: For `condition`: `index`, or else an opaque number if the caller has read the record by its key, and may read and
+    #: write all of its fields. Otherwise 0, which a write refuses: None would mean no condition.
+    version: int
     #: The id under which the disclosure log has the answer that brought it; 0 if that needed no line.
     disclosure: int
     _time: int
@@ -73,7 +76,7 @@ class Record(dict[str, Value]):
         return moment_of(self._time) if self.index else None
 
     def copy(self) -> Record:
-        """A shallow copy, with the same `key`, `index`, `disclosure` and `changed`."""
+        """A shallow copy, with the same `key`, `index`, `version`, `disclosure` and `changed`."""
         return copy.copy(self)
 
     def __repr__(self) -> str:
@@ -114,6 +117,8 @@ class Action(enum.IntFlag):
     WRITE = 32
     #: To write values of unique fields, and so to learn whether they are taken.
     PROBE = 64
+    #: To ask whether a record has given values. The owner may ask without it.
+    MATCH = 128
 
 
 @dataclass(frozen=True, slots=True)
@@ -163,6 +168,18 @@ class Dataset:
     has_pause: bool = False
     #: Those that only a pause keeps out of `fields`, each with the pause's end, as `2027-03-02T17:00:00Z`.
     paused_fields: tuple[tuple[Field, str], ...] = ()
+
+
+@dataclass(frozen=True, slots=True)
+class MatchAnswer:
+    """The answer of `match_answer`. It is true if `is_yes` is."""
+
+    is_yes: bool
+    #: The id under which the disclosure log has the question.
+    disclosure: int
+
+    def __bool__(self) -> bool:
+        return self.is_yes
 
 
 @dataclass(frozen=True, slots=True)

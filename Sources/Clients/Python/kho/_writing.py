@@ -29,7 +29,7 @@ class Writer(Asker):
         deadline: float | None = None,
     ) -> int:
         """Writes the whole record; a field that is not given has no value then. Returns the index of the change, the
-        record's `index` from now on. `condition`: "absent", "present", or the index that its last change must have."""
+        record's `index` from now on. `condition`: "absent", "present", or the `version` that the record must have."""
         return self._write(PUT, [Put(dataset, key, fields, condition)], deadline)
 
     def update(

@@ -16,6 +16,9 @@ public struct KhoRecord: Sendable, CustomStringConvertible {
     public var key: String { String(decoding: record.key, as: UTF8.self) }
     /// The log index of its last change, for `WriteCondition.modifiedAt`; nil if the caller does not see all of it.
     public var modifiedAt: LogIndex? { record.modifiedAt }
+    /// What `WriteCondition.modifiedAt` takes: `modifiedAt`, or else an opaque number if the caller has read the record
+    /// by its key, and may read and write all of its fields. Nil otherwise.
+    public var version: LogIndex? { record.version }
     /// The log's time of its last change; nil if the caller does not see all of it.
     public var modifiedTime: LogTime? { record.modifiedTime }
 

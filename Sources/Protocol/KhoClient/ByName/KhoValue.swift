@@ -67,6 +67,18 @@ extension Value {
         }
     }
 
+    /// The value as MATCH sends it. The field's kind is unknown, so a number has no more places than it needs.
+    func questionText(for name: String) throws(KhoError) -> String {
+        switch self {
+        case .withheld, .masked: throw .invalid("\(name): a withheld or masked value cannot be compared")
+        case .list(let texts) where texts.contains(where: { $0.utf8.contains(UInt8(ascii: "|")) }):
+            throw .invalid("\(name): in a question, no element of a list may contain |")
+        case .decimal: return String(decoding: digits, as: UTF8.self)
+        case .double(let number): return Int64(exactly: number).map { String($0) } ?? "\(number)"
+        default: return (text ?? "").composed
+        }
+    }
+
     private var significantDigits: Int {
         digits.drop { $0 < UInt8(ascii: "1") }.count { $0 != UInt8(ascii: ".") }
     }

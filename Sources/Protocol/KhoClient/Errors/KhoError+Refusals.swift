@@ -5,6 +5,17 @@ extension KhoError {
         if case .node(let error) = self { error.number == WireError.limitReached.number } else { false }
     }
 
+    /// Whether `match` has got too many noes about this key today (`KEY_STOPPED`). The node's error says in
+    /// `retryAfterMilliseconds` when the day ends.
+    public var isKeyStopped: Bool {
+        if case .node(let error) = self { error.number == WireError.keyStopped.number } else { false }
+    }
+
+    /// Whether the agreement requires a case number, and the call's context has none (`CASE_REQUIRED`).
+    public var isCaseRequired: Bool {
+        if case .node(let error) = self { error.number == WireError.caseRequired.number } else { false }
+    }
+
     /// Whether the dataset or the caller's agreement is paused (`PAUSED`). `DatasetSummary.pause` says until when.
     public var isPaused: Bool {
         if case .node(let error) = self { error.number == WireError.paused.number } else { false }

@@ -6,7 +6,9 @@ extension StewardMethod {
         switch self {
         case .catalogue, .published: "only a registered system may search the catalogue"
         case .annex, .sharing: "only an administrator may ask for this report"
-        case .agreements, .due, .usage, .agency, .preview: "only a steward may ask this, and only about its own agency"
+        case .agreements, .due, .usage, .agency, .preview, .readers, .reads:
+            "only a steward may ask this, and only about its own agency"
+        case .codesUsed: "only a system that may replace the code list may ask this"
         case .erasure: WireError.onlyOwnerErases.detail
         case .undo: "only a system of the dataset's owner may undo its writes"
         case .change(.propose):

@@ -11,6 +11,9 @@ internal abstract class DatasetRead<T>(string code)
     /// <summary>The filter as it is sent, to be cited if a node refuses it.</summary>
     protected virtual string Filter => "";
 
+    /// <summary>Whether an answer is read by the description. If not, it is never asked for again.</summary>
+    protected virtual bool ReadsFields => true;
+
     public async ValueTask<T> RunAsync(Call call)
     {
         var descriptions = call.Client.Descriptions;
@@ -31,7 +34,7 @@ internal abstract class DatasetRead<T>(string code)
                 throw new KhoException(refusal.Error.Citing(Filter));
             }
             var isCurrent = answer.Info?.PolicyIndex == used.PolicyIndex && call.Principal == used.Principal;
-            if (isCurrent && !used.Dataset.HasPause) return answer.Value;
+            if (!ReadsFields || (isCurrent && !used.Dataset.HasPause)) return answer.Value;
             _described = await descriptions.RefreshAsync(call, code).ConfigureAwait(false);
             if (_described.Dataset.HasLayoutOf(used.Dataset)) return answer.Value;
         }

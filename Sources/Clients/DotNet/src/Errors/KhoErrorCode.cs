@@ -57,10 +57,14 @@ public enum KhoErrorCode
     Duplicate = 3010,
     /// <summary>The catalogue has changed since the dataset was described.</summary>
     CatalogueChanged = 3011,
+    /// <summary>The agreement requires a case number.</summary>
+    CaseRequired = 3015,
     /// <summary>Too many requests at a time.</summary>
     Throttled = 4001,
     /// <summary>The agreement's daily limit of records is reached.</summary>
     LimitReached = 4002,
+    /// <summary>Too many questions about this key were answered with no today.</summary>
+    KeyStopped = 4004,
     /// <summary>The node cannot reach enough of the cluster to answer.</summary>
     Unavailable = 5001,
     /// <summary>The node's copy is older than the request allows.</summary>

@@ -33,6 +33,8 @@ public enum KhoActions
     Write = 32,
     /// <summary>Write unique fields, and so learn whether a value is taken.</summary>
     Probe = 64,
+    /// <summary>Ask whether a record has given values. The owner may ask without it.</summary>
+    Match = 128,
 }
 
 /// <summary>A dataset as one caller sees it. A program's tests may make their own.</summary>

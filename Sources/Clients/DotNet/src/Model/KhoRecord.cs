@@ -18,7 +18,7 @@ public sealed class KhoRecord
     /// <param name="key">The record's key.</param>
     /// <param name="fields">Values of the types that <see cref="KhoFieldKind"/> names, <c>int</c> or null.</param>
     /// <param name="withheld">The names of further fields, which are withheld.</param>
-    /// <param name="index">The <see cref="Index"/>.</param>
+    /// <param name="index">The <see cref="Index"/> and the <see cref="Version"/>.</param>
     /// <param name="modified">The time for <see cref="Modified"/>.</param>
     /// <exception cref="ArgumentException">A value has another type, or a name is given twice.</exception>
     public KhoRecord(
@@ -32,6 +32,7 @@ public sealed class KhoRecord
             IsFiltered: modified is null, SchemaVersion: 0, index, modified.GetValueOrDefault().ToUniversalTime(),
             [.. numbered.Select(each => (each.Number, each.Value))]);
         Key = key;
+        Index = index;
         var schema = numbered.Select(each => new KhoField { Number = each.Number, Name = each.Name, Kind = each.Kind });
         Dataset = new() { Code = "test", Fields = [.. schema] };
     }
@@ -42,6 +43,7 @@ public sealed class KhoRecord
         _record = WireRecord.Read(key.Span, bytes);
         _asked = asked;
         Key = BodyReader.Decode(key);
+        Index = _record.IsFiltered ? 0 : _record.Version;
         Dataset = dataset;
         Disclosure = info.Disclosure;
     }
@@ -56,8 +58,14 @@ public sealed class KhoRecord
     public long Disclosure { get; }
 
     /// <summary>The log index of its last change, or 0 if part of the dataset is hidden from the caller.</summary>
-    /// <seealso cref="KhoWrite.IfModifiedAt"/>
-    public long Index => _record.Index;
+    public long Index { get; }
+
+    /// <summary>What <see cref="KhoWrite.IfModifiedAt"/> takes, or 0 if the caller gets no version.</summary>
+    /// <remarks>
+    /// It is <see cref="Index"/>, or else an opaque number if the caller has read the record by its key, and may read
+    /// and write all of its fields.
+    /// </remarks>
+    public long Version => _record.Version;
 
     /// <summary>The time of its last change, or null if part of the dataset is hidden from the caller.</summary>
     public DateTimeOffset? Modified => _record.IsFiltered ? null : _record.Time;

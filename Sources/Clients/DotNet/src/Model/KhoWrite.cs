@@ -66,10 +66,10 @@ public sealed class KhoWrite
     /// <summary>Returns this write with the condition that the record exists.</summary>
     public KhoWrite IfPresent() => With(Condition.Present, 0);
 
-    /// <summary>Returns this write with the condition that <see cref="KhoRecord.Index"/> is unchanged.</summary>
+    /// <summary>Returns this write with the condition that <see cref="KhoRecord.Version"/> is unchanged.</summary>
     public KhoWrite IfModifiedAt(long index) => index > 0
         ? With(Condition.ModifiedAt, index)
-        : throw Errors.Invalid($"no record was modified at {index}; only a caller that sees everything gets the index");
+        : throw Errors.Invalid($"no record was modified at {index}; this caller gets no version of the record");
 
     /// <summary>Turns names into the numbers of this description, and encodes the values.</summary>
     internal Operation Resolve(KhoDataset dataset)

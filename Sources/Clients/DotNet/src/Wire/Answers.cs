@@ -112,6 +112,12 @@ internal sealed record Changed(Info Info, bool Begins, Row[] Rows, bool Whole, R
         body.Bool(), body.Bytes16());
 }
 
+/// <summary>MATCHED.</summary>
+internal readonly record struct Matched(Info Info, bool Yes)
+{
+    public static Matched Read(BodyReader body) => new(Info.Read(body), body.Bool());
+}
+
 /// <summary>WRITTEN.</summary>
 internal readonly record struct Written(Info Info, long Index)
 {

@@ -50,6 +50,13 @@ internal sealed record Request(Opcode Opcode, Action<BodyWriter> WriteBody)
         foreach (var key in keys) body.Bytes16(key);
     });
 
+    public static Request Match(Preamble preamble, byte[] key, (string Name, string Text)[] values) =>
+        new(Opcode.Match, body =>
+        {
+            preamble.Write(body).Bytes16(key).U16(values.Length);
+            foreach (var (name, text) in values) body.String16(name).String16(text);
+        });
+
     public static Request Count(Preamble preamble, Selection selection, ReadOnlyMemory<byte> token, string group)
     {
         return new(Opcode.Count, WriteCount);

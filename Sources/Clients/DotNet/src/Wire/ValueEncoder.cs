@@ -38,6 +38,33 @@ internal static class ValueEncoder
         }
     }
 
+    /// <summary>Returns a value as MATCH sends it, or throws INVALID_REQUEST.</summary>
+    public static string Text(string field, object? value)
+    {
+        try
+        {
+            return Texts.Bounded(Texts.Normalize(Text(value)), $"field {field}", Limits.MatchValueBytes);
+        }
+        catch (Exception error) when (error is InvalidCastException or FormatException or OverflowException)
+        {
+            throw Errors.Invalid($"field {field} cannot be compared with this {value?.GetType().Name}");
+        }
+    }
+
+    /// <summary>The field's kind is unknown, so a number has no more places than it needs.</summary>
+    private static string Text(object? value) => value switch
+    {
+        null or DBNull or JsonElement { ValueKind: JsonValueKind.Null } => "",
+        JsonElement json => Text(JsonValues.Unwrap(json, KhoFieldKind.Decimal)),
+        bool truth => truth ? "true" : "false",
+        string or DateOnly or byte[] => RecordJson.Text(value)!,
+        DateTime { Kind: DateTimeKind.Unspecified } => Text(Date(value)),
+        DateTime or DateTimeOffset => RecordJson.Text(DateTimeOffset.FromUnixTimeMilliseconds(Milliseconds(value)))!,
+        decimal exact => exact.ToString("0.############################", InvariantCulture),
+        IEnumerable<string?> texts when texts.All(text => text?.Contains('|') == false) => string.Join('|', texts),
+        _ => RecordJson.Text(IsExactNumber(value) ? value : Finite(value))!,
+    };
+
     private static BodyWriter Content(BodyWriter body, KhoField field, object value) => field.Kind switch
     {
         KhoFieldKind.Bool => body.Bool((bool)value),

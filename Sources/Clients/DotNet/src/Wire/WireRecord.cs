@@ -5,7 +5,7 @@ internal enum Hidden { Withheld, Masked }
 
 /// <summary>A record by field numbers (protocol, section 9). It keeps no reference to its frame.</summary>
 internal readonly record struct WireRecord(
-    bool IsFiltered, uint SchemaVersion, long Index, DateTimeOffset Time, (int Number, object? Value)[] Fields)
+    bool IsFiltered, uint SchemaVersion, long Version, DateTimeOffset Time, (int Number, object? Value)[] Fields)
 {
     private const int ChecksumOffset = 24;
     private const int EntryBytes = 8;
@@ -18,13 +18,13 @@ internal readonly record struct WireRecord(
         var isFiltered = (body.U8() & 1) != 0;
         var count = body.U16();
         var schemaVersion = body.U32();
-        var index = body.I64();
+        var version = body.I64();
         var time = ValueDecoder.Timestamp(body.I64());
         if (body.U32() != Crc32C.Of(bytes.Span, ChecksumOffset, key)) throw Errors.Broken("a record is damaged");
         var contentBytes = body.U32();
         var table = new BodyReader(body.Take(count * EntryBytes));
         if (body.Remaining != contentBytes) throw Errors.Broken("a record has a wrong length");
-        return new(isFiltered, schemaVersion, index, time, ReadFields(table, body));
+        return new(isFiltered, schemaVersion, version, time, ReadFields(table, body));
     }
 
     private static (int, object?)[] ReadFields(BodyReader table, BodyReader content)

@@ -39,6 +39,7 @@ internal sealed class Step(KhoCaller caller, JsonNode step, CancellationToken ca
         try
         {
             if (Seconds(step["deadline"]) is { } deadline) caller = caller.WithDeadline(deadline);
+            if ((string?)step["case"] is { } number) caller = caller.WithCase(number);
             if (Seconds(step["maxAge"]) is { } age) caller = caller.WithMaxAge(age);
             return await new Step(caller, step, cancellation).PerformAsync();
         }
@@ -55,6 +56,7 @@ internal sealed class Step(KhoCaller caller, JsonNode step, CancellationToken ca
             new { datasets = (await caller.DescribeAsync(cancellation)).Select(dataset => dataset.Code) },
         "describe" => StepJson.Description(await caller.DescribeAsync(Dataset, cancellation)),
         "get" => await GetAsync(),
+        "match" => await MatchAsync(),
         "multiGet" => await GetManyAsync(),
         "scan" => await ScanAsync(),
         "count" => new { count = await caller.CountAsync(Dataset, Query, cancellation) },
@@ -78,9 +80,16 @@ internal sealed class Step(KhoCaller caller, JsonNode step, CancellationToken ca
         {
             record = StepJson.Record(record),
             index = record?.Index ?? 0,
+            version = record?.Version ?? 0,
             disclosed = record?.Disclosure > 0,
             disclosures = new[] { StepJson.Disclosure(record) },
         };
+    }
+
+    private async Task<object> MatchAsync()
+    {
+        var answer = await caller.MatchAnswerAsync(Dataset, (string)step["key"]!, StepJson.Values(step), cancellation);
+        return new { match = answer.IsYes, disclosed = answer.Disclosure > 0 };
     }
 
     private async Task<object> GetManyAsync()

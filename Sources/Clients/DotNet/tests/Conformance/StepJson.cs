@@ -11,7 +11,7 @@ internal static class StepJson
     {
         var dataset = (string)step["dataset"]!;
         var key = (string)step["key"]!;
-        var fields = (step["record"]?.AsObject() ?? []).ToDictionary(field => field.Key, field => Parse(field.Value));
+        var fields = Values(step);
         var write = (string?)step["do"] switch
         {
             "put" => KhoWrite.Put(dataset, key, fields),
@@ -27,6 +27,9 @@ internal static class StepJson
             var index => write.IfModifiedAt(long.Parse(index, InvariantCulture)),
         };
     }
+
+    public static Dictionary<string, object?> Values(JsonNode step) =>
+        (step["record"]?.AsObject() ?? []).ToDictionary(field => field.Key, field => Parse(field.Value));
 
     public static Dictionary<string, object?>? Record(KhoRecord? record)
     {

@@ -30,6 +30,7 @@ internal static class AnswerVectors
             Opcode.Records => FoundMany.Read(body),
             Opcode.ScanBatch => ScanBatch.Read(body),
             Opcode.Counted => Counted.Read(body, isGrouped: true),
+            Opcode.Matched => Matched.Read(body),
             Opcode.Written => Written.Read(body),
             Opcode.Changes => Changed.Read(body),
             Opcode.StewardReply => new { Body = Document.Read(body) },

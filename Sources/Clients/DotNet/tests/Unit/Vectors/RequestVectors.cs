@@ -30,6 +30,9 @@ internal static class RequestVectors
             Opcode.Get => Request.Get(preamble, value.Utf8("key")),
             Opcode.MultiGet =>
                 Request.MultiGet(preamble, [.. value.List("keys").Select(key => Texts.Encode($"{key}"))]),
+            Opcode.Match => Request.Match(
+                preamble, value.Utf8("key"),
+                [.. value.List("values").Select(pair => (pair.Text("name"), pair.Text("text")))]),
             Opcode.Count => Request.Count(preamble, selection, value.Hex("token"), value.Text("group")),
             Opcode.Scan => Request.Scan(
                 preamble, selection, (uint)value.Number("limit"), value.Hex("token"), value.Text("order"),

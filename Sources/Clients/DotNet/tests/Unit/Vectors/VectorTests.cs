@@ -49,7 +49,9 @@ internal static class VectorTests
             var record = WireRecord.Read(vector.Utf8("key"), vector.Hex("hex"));
             Check.Equal((bool)vector["filtered"]!, record.IsFiltered);
             Check.Equal(vector.Number("schemaVersion"), record.SchemaVersion);
-            Check.Equal(vector.Number("modifiedAt"), record.Index);
+            var shown = new KhoRecord(vector.Utf8("key"), vector.Hex("hex"), new(), null, default);
+            Check.Equal(vector.Number("modifiedAt"), shown.Index);
+            Check.Equal((long?)vector["version"] ?? shown.Index, shown.Version);
             Check.Equal(vector.Number("modifiedTime"), record.Time.ToUnixTimeMilliseconds());
             var fields = vector.List("fields").Select(field => $"{field["id"]}={field["text"] ?? field["state"]}");
             Check.Lists(string.Join(' ', fields), record.Fields.Select(field => $"{field.Number}={Text(field.Value)}"));

@@ -91,6 +91,7 @@ final class Answers {
             Info info, List<Dataset> datasets, boolean hasMore, List<PausedField> paused, boolean hasPause,
             String lapse) {
         private static final int PROBE = 64;
+        private static final int MATCH = 128;
         private static final int EMPTY_LISTS_BYTES = 12;
         private static final Map<Integer, String> LAPSES =
                 Map.of(1, "has expired", 2, "is suspended", 3, "was revoked", 4, "has ended");
@@ -144,7 +145,7 @@ final class Answers {
             List<Field> fields = new ArrayList<>(count);
             for (int i = 0; i < count; i++) fields.add(field(in));
             return new Dataset(number, code, name, owner, keyName, sharing, Dataset.actions(actions), version, fields,
-                    false, List.of(), (actions & PROBE) != 0);
+                    false, List.of(), (actions & PROBE) != 0, (actions & MATCH) != 0);
         }
 
         private static Field field(Input in) throws Malformed {
@@ -197,7 +198,7 @@ final class Answers {
             List<Field> fields = new ArrayList<>(it.fields());
             fields.replaceAll(field -> writeOnly.contains(field.number()) ? field.writeOnly() : field);
             return new Dataset(it.number(), it.code(), it.name(), it.owner(), it.keyName(), it.sharing(), it.actions(),
-                    it.schemaVersion(), fields, summary.keepsChanges, summary.orders, it.mayProbe());
+                    it.schemaVersion(), fields, summary.keepsChanges, summary.orders, it.mayProbe(), it.mayMatch());
         }
     }
 
@@ -247,6 +248,12 @@ final class Answers {
                 step.groups.add(Group.read(in));
             }
             return step;
+        }
+    }
+
+    record Matched(Info info, boolean isYes) {
+        static Matched read(Input in) throws Malformed {
+            return new Matched(Info.read(in), in.bool());
         }
     }
 

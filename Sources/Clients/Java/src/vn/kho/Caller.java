@@ -158,6 +158,29 @@ public class Caller {
     }
 
     /**
+     * Whether the record has these values. A hidden or absent record gives false too. The caller needs the action
+     * {@code match}, and gives exactly the fields of its agreement; the owner gives any. Texts are compared without
+     * regard to case, spacing and the place of a tone mark. The answer is linearizable, whatever {@link #maxAge} says.
+     */
+    public boolean match(String dataset, String key, Map<String, ?> values) {
+        return matchAnswer(dataset, key, values).isYes();
+    }
+
+    /** The same, with the id under which the disclosure log has the question. */
+    public MatchAnswer matchAnswer(String dataset, String key, Map<String, ?> values) {
+        byte[] bytes = Bytes.key(key);
+        Map<String, String> texts = Value.texts(values);
+        Caller newest = with(context.linearizable());
+        Attempt attempt = attempt();
+        return new Reading(newest, dataset(dataset), null, attempt).ask((seen, numbers) -> {
+            Answers.Matched answer = Answers.Matched.read(core.requester.call(Opcode.MATCH, Opcode.MATCHED, token,
+                    attempt, Requests.match(newest.context, seen.number(), bytes, texts)));
+            // The node resolves the names, and would count a repeated no twice.
+            return new Reading.Reply<>(new MatchAnswer(answer.isYes(), answer.info().disclosure()), Reading.ANY_POLICY);
+        });
+    }
+
+    /**
      * The selected records in the order of their keys or of {@link Query#order}, read as they are asked for:
      *
      * <pre>{@code try (Scan records = caller.scan("ho-kinh-doanh", Query.all())) {

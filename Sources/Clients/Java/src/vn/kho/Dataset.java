@@ -19,10 +19,12 @@ import java.util.Set;
  * @param orders the columns that {@link Query#order} takes without a filter, as {@code licence_date} or {@code fold(owner)}
  * @param mayProbe whether the caller has the action {@code probe}: to write values of unique fields, and so to learn
  *     whether they are taken. It is no {@link Action}, so that a switch over those stays exhaustive
+ * @param mayMatch whether an agreement gives the caller the action {@code match}. The owner may call
+ *     {@link Caller#match} without it
  */
 public record Dataset(long number, String code, String name, String owner, String keyName, Sharing sharing,
         Set<Action> actions, long schemaVersion, List<Field> fields, boolean keepsChanges, List<String> orders,
-        boolean mayProbe) {
+        boolean mayProbe, boolean mayMatch) {
 
     /** Who sees a dataset without an agreement. */
     public enum Sharing { OPEN, SHARED_BY_DEFAULT, SHARED_ON_REQUEST }
@@ -34,6 +36,14 @@ public record Dataset(long number, String code, String name, String owner, Strin
         actions = Set.copyOf(actions);
         fields = List.copyOf(fields);
         orders = List.copyOf(orders);
+    }
+
+    /** One without the action {@code match}. */
+    public Dataset(long number, String code, String name, String owner, String keyName, Sharing sharing,
+            Set<Action> actions, long schemaVersion, List<Field> fields, boolean keepsChanges, List<String> orders,
+            boolean mayProbe) {
+        this(number, code, name, owner, keyName, sharing, actions, schemaVersion, fields, keepsChanges, orders,
+                mayProbe, false);
     }
 
     /** One that does not keep its changes, and has no indexes. */

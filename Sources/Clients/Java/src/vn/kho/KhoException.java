@@ -64,7 +64,10 @@ public class KhoException extends RuntimeException {
         }
     }
 
-    /** No node could answer before the deadline, or a daily limit is reached (4002). It may succeed later. */
+    /**
+     * No node could answer before the deadline, a daily limit is reached (4002), or {@link Caller#match} has got too
+     * many noes about a key today (4004). It may succeed later.
+     */
     public static final class Unavailable extends KhoException {
         private static final long serialVersionUID = 1;
 

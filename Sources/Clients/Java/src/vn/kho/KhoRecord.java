@@ -54,7 +54,15 @@ public final class KhoRecord {
      * The log index of the record's last change, for {@link Write#ifModifiedAt}; 0 if the caller does not see every field.
      */
     public long index() {
-        return record.index;
+        return record.isFiltered ? 0 : record.version;
+    }
+
+    /**
+     * For {@link Write#ifModifiedAt}: {@link #index}, or else an opaque number if the caller has read the record by its
+     * key, and may read and write all of its fields. Otherwise 0.
+     */
+    public long version() {
+        return record.version;
     }
 
     /** The id under which the disclosure log has the answer that brought the record; 0 if that needed no line. */

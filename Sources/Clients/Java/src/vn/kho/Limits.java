@@ -19,6 +19,8 @@ final class Limits {
     static final int NAME_BYTES = 200;
     /** Bytes of a token that says who asks. */
     static final int TOKEN_BYTES = 8_192;
+    /** Bytes of one value in a question. */
+    static final int MATCH_VALUE_BYTES = 1_000;
     static final int MULTIGET_KEYS = 1_024;
     static final int BATCH_OPERATIONS = 4_096;
     static final int WATCH_ROWS = 4_096;

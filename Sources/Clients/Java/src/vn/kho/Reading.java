@@ -12,6 +12,8 @@ final class Reading {
 
     /** The policy index of a reply after which the dataset is always described again. */
     static final long UNKNOWN_POLICY = -1;
+    /** The policy index of a reply that holds under any description, and must not be asked for again. */
+    static final long ANY_POLICY = -2;
 
     /** Asks for something of a dataset that looks so. {@code fields}: the wanted ones' numbers; null for all. */
     interface Asking<A> {
@@ -47,6 +49,7 @@ final class Reading {
                 if (hasChanged(e)) continue;
                 throw e;
             }
+            if (reply.policy == ANY_POLICY) return reply.value;
             // A pause begins and ends without another policy index.
             if ((reply.policy == known.policy() && !known.hasPause()) || !hasChanged(null)) return reply.value;
         }

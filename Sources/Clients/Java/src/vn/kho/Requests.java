@@ -3,6 +3,7 @@ package vn.kho;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 
 /** The bodies of what a client sends. Those of requests depend on the handle, which belongs to a connection. */
 final class Requests {
@@ -65,6 +66,17 @@ final class Requests {
             context.write(out, handle, dataset, fields);
             out.u16(keys.size());
             for (byte[] key : keys) out.bytes16(key);
+            return out.toArray();
+        };
+    }
+
+    /** {@code texts}: values as text, by the names of their fields. */
+    static Body match(Context context, long dataset, byte[] key, Map<String, String> texts) {
+        return handle -> {
+            Output out = new Output(128);
+            context.write(out, handle, dataset, null);
+            out.bytes16(key).u16(texts.size());
+            texts.forEach((name, text) -> out.string16(name).string16(text));
             return out.toArray();
         };
     }

@@ -9,7 +9,9 @@ import java.time.OffsetDateTime;
 import java.time.ZonedDateTime;
 import java.util.ArrayList;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** Values of fields: from and to the bytes of KHO/1, and from what a program has at hand. */
 final class Value {
@@ -80,6 +82,45 @@ final class Value {
             throw KhoException.invalid("the value of field " + field.name() + " is larger than a record may be");
         }
         out.u8(field.kind().number()).u32(content.length).raw(content);
+    }
+
+    /** The values of a question as MATCH sends them. */
+    static Map<String, String> texts(Map<String, ?> values) {
+        if (values.isEmpty() || values.size() > Limits.FIELDS) {
+            throw KhoException.invalid("a question has 1 to 255 values");
+        }
+        Map<String, String> texts = new LinkedHashMap<>();
+        values.forEach((name, given) -> {
+            String text;
+            try {
+                text = Bytes.normal(text(given));
+            } catch (ClassCastException | ArithmeticException | IllegalArgumentException e) {
+                throw KhoException.invalid("field " + name + " cannot be compared with this "
+                        + given.getClass().getSimpleName() + " (" + reason(e) + ")");
+            }
+            if (Bytes.utf8(name).length > Limits.NAME_BYTES || Bytes.utf8(text).length > Limits.MATCH_VALUE_BYTES) {
+                throw KhoException.invalid("a name has at most 200 bytes, and a value 1,000");
+            }
+            texts.put(name, text);
+        });
+        return texts;
+    }
+
+    /** The field's kind is unknown, so a number has no more places than it needs. */
+    private static String text(Object given) {
+        if (given == null) return "";
+        if (given instanceof String || given instanceof Boolean || given instanceof LocalDate) return given.toString();
+        if (given instanceof byte[] bytes) return HexFormat.of().formatHex(bytes);
+        if (given instanceof Number) {
+            BigDecimal shortest = decimal(given).stripTrailingZeros();
+            if (Math.abs((long) shortest.scale()) > Limits.MATCH_VALUE_BYTES) throw new ArithmeticException();
+            return shortest.toPlainString();
+        }
+        if (!(given instanceof List<?> list)) return Instant.ofEpochMilli(millis(given)).toString();
+        for (Object element : list) {
+            if (!(element instanceof String text) || text.contains("|")) throw new IllegalArgumentException();
+        }
+        return String.join("|", list.stream().map(String.class::cast).toList());
     }
 
     /** Without the value itself, which may be personal. */

@@ -6,11 +6,11 @@ import java.util.Arrays;
 final class WireRecord {
     private static final int HEADER_BYTES = 32;
 
-    /** The caller's rights do not show every field of every record; then index, time and schema version are 0. */
+    /** The caller's rights do not show every field of every record; then time and schema version are 0. */
     final boolean isFiltered;
     final long schemaVersion;
-    /** The log index of the last change. */
-    final long index;
+    /** The log index of the last change; if the record is filtered, an opaque version or 0. */
+    final long version;
     final long timeMillis;
     /** Ascending. */
     final int[] fields;
@@ -26,7 +26,7 @@ final class WireRecord {
         isFiltered = (in.u8() & 1) != 0;
         int count = in.u16();
         schemaVersion = in.u32();
-        index = in.i64();
+        version = in.i64();
         timeMillis = in.i64();
         int crc = in.i32();
         long content = in.u32();

@@ -69,11 +69,11 @@ public final class Write {
         return new Write(type, dataset, key, fields, Condition.PRESENT, 0);
     }
 
-    /** Only if the record was not changed since it was read: its last change has this {@link KhoRecord#index}. */
+    /** Only if the record was not changed since it was read: it still has this {@link KhoRecord#version}. */
     public Write ifModifiedAt(long index) {
         if (index <= 0) {
-            throw KhoException.invalid("no record was modified at " + index + "; a record of which the caller does not see"
-                    + " every field does not say when it was");
+            throw KhoException.invalid("no record was modified at " + index + "; a record has a version only for a"
+                    + " caller that sees everything, or may read and write all of its fields");
         }
         return new Write(type, dataset, key, fields, Condition.MODIFIED_AT, index);
     }

@@ -869,6 +869,35 @@ public final class ClientTest {
     }
 
     @Case
+    void aQuestionHasTextsAndIsAnsweredOnce() throws Exception {
+        Map<Object, String> texts = Map.of("a\u0301", "\u00e1", true, "true", -7, "-7", 1e10, "10000000000",
+                new java.math.BigDecimal("12.500"), "12.5", java.time.LocalDate.of(990, 4, 30), "0990-04-30",
+                java.time.OffsetDateTime.parse("1990-04-30T00:00+07:00"), "1990-04-29T17:00:00Z",
+                new byte[] {0, -1}, "00ff", List.of("a", "b"), "a|b");
+        texts.forEach((value, text) -> check(Value.texts(Map.of("f", value)).get("f").equals(text), text));
+        ScriptedNode node = node("node");
+        node.fields = List.of();
+        node.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.MATCH.number) return false;
+            node.policy++;
+            node.fields = List.of("name");
+            Output info = new Output(64).u64(node.policy).u64(node.policy).u64(0).u64(99);
+            if (node.count("MATCH") == 1) peer.send(Opcode.MATCHED, frame.stream, info.bool(true));
+            else peer.fail(frame.stream, 4004, 8, NodeError.Retry.NEVER);
+            return true;
+        };
+        Kho kho = client(node);
+        for (Object value : List.of("x".repeat(1_001), List.of("x|y"), Double.NaN, Caller.WITHHELD)) {
+            fails(KhoException.Invalid.class, () -> kho.match("d", "k", Map.of("other", value)));
+        }
+        fails(KhoException.Invalid.class, () -> kho.match("d", "k", Map.of()));
+        Map<String, Object> values = java.util.Collections.singletonMap("other", null);
+        check(kho.matchAnswer("d", "k", values).equals(new MatchAnswer(true, 99)), "the answer");
+        check(fails(KhoException.Unavailable.class, () -> kho.match("d", "k", values)).number() == 4004, "the stop");
+        check(node.count("MATCH") == 2, node.received.toString());
+    }
+
+    @Case
     void aNodeThatLacksAFeatureGetsNoRequest() throws Exception {
         ScriptedNode node = node("node");
         node.features = Requests.FEATURES & ~2;

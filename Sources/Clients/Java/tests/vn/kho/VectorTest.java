@@ -206,6 +206,9 @@ public final class VectorTest {
                         "records", one.records())).toList();
                 return members("info", info(counted.info()), "records", counted.records(), "token", hex(counted.token()),
                         "groups", groups);
+            case MATCHED:
+                Answers.Matched matched = Answers.Matched.read(in);
+                return members("info", info(matched.info()), "yes", matched.isYes());
             case WRITTEN:
                 Answers.Written written = Answers.Written.read(in);
                 return members("info", info(written.info()), "index", written.index());
@@ -232,7 +235,8 @@ public final class VectorTest {
         }
         return members("id", it.number(), "code", it.code(), "name", it.name(), "owner", it.owner(), "keyName",
                 it.keyName(), "class", it.sharing().ordinal() + 1, "actions",
-                it.actions().stream().mapToInt(action -> 1 << action.ordinal()).sum() + (it.mayProbe() ? 64 : 0),
+                it.actions().stream().mapToInt(action -> 1 << action.ordinal()).sum() + (it.mayProbe() ? 64 : 0)
+                        + (it.mayMatch() ? 128 : 0),
                 "orders", it.orders(), "schemaVersion", it.schemaVersion(),
                 "fields", fields, "writeOnly", writeOnly, "keepsChanges", it.keepsChanges());
     }
@@ -264,6 +268,13 @@ public final class VectorTest {
             case GET -> Requests.get(context, dataset, fields, Bytes.utf8(text(value, "key")));
             case MULTIGET -> Requests.multiGet(context, dataset, fields,
                     ((List<String>) value.get("keys")).stream().map(Bytes::utf8).toList());
+            case MATCH -> {
+                Map<String, String> texts = new LinkedHashMap<>();
+                for (var pair : (List<Map<String, Object>>) value.get("values")) {
+                    texts.put(text(pair, "name"), text(pair, "text"));
+                }
+                yield Requests.match(context, dataset, Bytes.utf8(text(value, "key")), texts);
+            }
             case COUNT -> Requests.count(context, dataset, selection(value), token, text(value, "group"));
             case SCAN -> Requests.scan(context, dataset, fields, selection(value), longNumber(value, "limit"),
                     number(value, "batchRecords"), number(value, "credit"), token, text(value, "order"));
@@ -352,7 +363,10 @@ public final class VectorTest {
             WireRecord record = new WireRecord(bytes, key);
             check(record.isFiltered == (Boolean) vector.get("filtered"), what + ": flag");
             check(record.schemaVersion == longNumber(vector, "schemaVersion"), what + ": schema version");
-            check(record.index == longNumber(vector, "modifiedAt"), what + ": index");
+            Dataset any = new Dataset(1, "d", "", "", "", Dataset.Sharing.OPEN, java.util.Set.of(), 0, List.of());
+            KhoRecord shown = new KhoRecord(key, bytes, any, null, 0);
+            check(shown.index() == longNumber(vector, "modifiedAt"), what + ": index");
+            check(vector.getOrDefault("version", shown.index()).equals(shown.version()), what + ": version");
             check(record.timeMillis == longNumber(vector, "modifiedTime"), what + ": time");
             List<Map<String, Object>> fields = (List<Map<String, Object>>) vector.get("fields");
             check(fields.size() == record.fields.length, what + ": number of fields");
