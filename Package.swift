@@ -457,7 +457,10 @@ let testTargets: [Target] = [
     tests("Tests/Server/GateTests", uses: ["Gate", "Core", "TestSeed"]),
     tests(
         "Tests/Server/StewardshipTests",
-        uses: ["Stewardship", "Store", "AdminWire", "Wire", "Catalogue", "Records", "Cryptography", "Core"]),
+        uses: [
+            "Stewardship", "Disclosures", "Store", "AdminWire", "Wire", "Catalogue", "Records", "Cryptography", "Core",
+            "TestSeed",
+        ]),
 
     // Consensus.
     tests(

@@ -17,7 +17,8 @@ extension ProcessTests {
             - {kind: agreement, code: xem, dataset: ho, consumer: thue/quay, actions: [get], fields: [xa], purpose: Thuế}
             """)
         func ask(_ key: String, _ name: String, at node: String) throws -> CommandResult {
-            try office.kho("match", "ho", key, "ten=\(name)", "sinh=1990-04-30", "--end-user", "Lan", as: "quay", at: node)
+            try office.kho(
+                "match", "ho", key, "ten=\(name)", "sinh=1990-04-30", "--end-user", "Lan", as: "quay", at: node)
         }
         #expect(try ask("H0", " lê thị  HÒA", at: "n2").output == "yes\n")
         #expect(try ask("H1", "Lê Thị Hoà", at: "n2").output == "no\n", "another commune's")
@@ -83,7 +84,9 @@ extension ProcessTests {
         #expect(groups["groups"]?.array?.map { $0["records"] } == (0..<99).map { $0 < 16 ? 12 : 9 })
         let own = (0..<939).filter { $0 % 313 % 99 == 0 }.map { "H\($0)" }
         let scanned = try office.kho("scan", "ho", "-o", "csv", as: "xa").output
-        #expect(Set(scanned.split(whereSeparator: \.isNewline).dropFirst().map { String($0.prefix { $0 != "," }) }) == Set(own))
+        #expect(
+            Set(scanned.split(whereSeparator: \.isNewline).dropFirst().map { String($0.prefix { $0 != "," }) })
+                == Set(own))
         let copied = try office.kho(copy, as: "xa").output
         #expect(own.allSatisfy(copied.contains), "\(copied)")
         let plan = try office.kho("index", "explain", "ho", "--as", "xa-0/cua").output
@@ -108,7 +111,9 @@ extension ProcessTests {
         try makeNodes(storage: 1, query: 2, configuration: "\n[consensus]\ntick_milliseconds = 20\n")
         for node in cluster.nodes { try cluster.start(node.name) }
         try await succeed(["init", "--nodes", address("n1"), "--query", address("n2") + "," + address("n3")])
-        for (agency, system, name) in [("so", "chu", "chu"), ("so", "nap", "nap"), ("thue", "quay", "quay"), ("xa-0", "cua", "xa")] {
+        for (agency, system, name) in [
+            ("so", "chu", "chu"), ("so", "nap", "nap"), ("thue", "quay", "quay"), ("xa-0", "cua", "xa"),
+        ] {
             try cluster.makeConsumer(agency: agency, system: system, name: name)
         }
     }
@@ -157,6 +162,7 @@ extension ProcessTests {
             """)
         try await succeed(["import", "xa", "-f", list(communes: communes)], as: "nap")
         let rows = (0..<households).map { "H\($0),Lê Thị Hoà,1990-04-30,\(Self.code($0 % communes))" }
-        try await succeed(["import", "ho", "-f", file("ho.csv", (["so,ten,sinh,xa"] + rows).joined(separator: "\n"))], as: "nap")
+        try await succeed(
+            ["import", "ho", "-f", file("ho.csv", (["so,ten,sinh,xa"] + rows).joined(separator: "\n"))], as: "nap")
     }
 }

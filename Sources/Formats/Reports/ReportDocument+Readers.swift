@@ -13,13 +13,16 @@ extension ReportDocument {
             let rows = rows.map { cells($0) + [.count($0.persons), .count($0.questions)] }
             return ReportSection(title: title, notes: notes, columns: columns + counts, rows: rows)
         }
-        let cut: [Message] = readers.omitted > 0 ? ["Each list has at most its \(readers.details.count) largest rows."] : []
+        let cut: [Message] =
+            readers.omitted > 0 ? ["Each list has at most its \(readers.details.count) largest rows."] : []
         self.init(
             title: "Readers of personal data in \(Self.month(readers.period, in: language))", time: readers.time,
             logIndex: nil, notes: cut,
             sections: [
                 section("By system", ["system"], readers.systems) { [$0.systemCell] },
-                section("By officer", ["officer", "system"], readers.officers) { [.stated($0.officer), $0.systemCell] },
+                section("By officer", ["officer", "system"], readers.officers) {
+                    [.stated($0.officer), $0.systemCell]
+                },
                 section("By purpose", ["purpose"], readers.purposes) { [.stated($0.purpose)] },
                 section("Largest days", ["day", "officer", "system", "dataset", "purpose"], readers.details) {
                     [$0.dayCell, .stated($0.officer), $0.systemCell, .text($0.dataset ?? ""), .stated($0.purpose)]
@@ -31,7 +34,9 @@ extension ReportDocument {
             "Questions are those by yes or no, searches by personal data, and personal keys that were not found.",
             "Officers and purposes are as each system has stated them.",
         ]
-        let sums = [\Readers.Row.persons, \.questions].map { member in readers.days.reduce(0) { $0 &+ $1[keyPath: member] } }
+        let sums = [\Readers.Row.persons, \.questions].map { member in
+            readers.days.reduce(0) { $0 &+ $1[keyPath: member] }
+        }
         totals = zip(counts, sums).map { ($0, .count($1)) }
         self = lacking(Completeness(logHasGaps: readers.hasGaps))
     }
@@ -47,7 +52,9 @@ extension Completeness {
 }
 
 extension ReportCell {
-    fileprivate static func stated(_ text: String?) -> ReportCell { text.map(ReportCell.text) ?? .message("Not stated") }
+    fileprivate static func stated(_ text: String?) -> ReportCell {
+        text.map(ReportCell.text) ?? .message("Not stated")
+    }
 }
 
 extension Readers.Row {

@@ -21,7 +21,8 @@ extension Catalogue {
         case .dataset:
             guard let after = dataset(code: code), let before = old.dataset(after.id) else { return [] }
             let regrouped = agreements(regroupedBy: after, since: old).filter { $0.stands(at: time) }.map(\.code)
-            let merged = regrouped.isEmpty ? [] : ["successors change the records of agreements: \(regrouped.abridged())"]
+            let merged =
+                regrouped.isEmpty ? [] : ["successors change the records of agreements: \(regrouped.abridged())"]
             guard filled.contains(after.id) else { return merged }
             let lost = before.schema.fields.filter { valued.contains($0.id) }
             return lost.map { "the values of the field \($0.name) are deleted" } + openings(from: before, to: after)

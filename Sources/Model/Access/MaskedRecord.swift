@@ -42,6 +42,13 @@ package struct MaskedRecord: ~Escapable {
         record.writeMasked(
             into: &out, leaving: room, key: key, visible: plan.known, mask: mask.intersection(plan.visible),
             requested: requested, hidesNothing: hidesNothing,
-            version: plan.hasVersions && action == .get ? plan.version(of: record, key: key) ?? 0 : 0)
+            version: plan.hasVersions ? version(requested) : 0)
+    }
+
+    /// 0 for none. A version tells of all values, so only a read that is logged with all of them gets one.
+    @inline(never)
+    private func version(_ requested: FieldMask?) -> UInt64 {
+        guard action == .get, plan.existing.isSubset(of: requested ?? .all) else { return 0 }
+        return plan.version(of: record, key: key) ?? 0
     }
 }

@@ -13,7 +13,7 @@ package struct MatchQuestion {
         /// A retired code counts as its successor, and null as an empty text.
         init(_ value: Value, _ successors: CodeSuccessors?) {
             switch value {
-            case .null: self = .text(LooseText(""))
+            case .null, .list([]): self = .text(LooseText(""))
             case .string(let text): self = .text(LooseText(successors?.current(of: text) ?? text))
             default: self = .other(value)
             }
@@ -48,7 +48,8 @@ package struct MatchQuestion {
             for list in matching.map({ dataset.names(of: plan.grants[$0].fields) }) where !lists.contains(list) {
                 lists.append(list)
             }
-            let wanted = plan.isOwner ? "fields of the dataset" : "exactly these fields: " + lists.joined(separator: "; or ")
+            let wanted =
+                plan.isOwner ? "fields of the dataset" : "exactly these fields: " + lists.joined(separator: "; or ")
             throw Query.Failure(message: "a question gives one value each for " + wanted)
         }
         fields = named.map(\.0)
@@ -80,7 +81,9 @@ package struct MatchQuestion {
     /// Whether the other grants give the same answer as all would, whatever the record is.
     package func isAnswered(by others: [Int], without missing: [Int], in plan: AccessPlan) -> Bool {
         missing.allSatisfy { index in
-            others.contains { plan.grants[$0].condition == nil || plan.grants[$0].condition == plan.grants[index].condition }
+            others.contains {
+                plan.grants[$0].condition == nil || plan.grants[$0].condition == plan.grants[index].condition
+            }
         }
     }
 }

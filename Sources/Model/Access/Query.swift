@@ -105,12 +105,17 @@ package struct Query: Sendable {
             isUnknownField = field == nil
             return field
         }
+        let filter: Condition
         do throws(ConditionError) {
-            return try Condition.parse(filter: text, folding: plan.folding, resolve: field).counting(plan.successors)
+            filter = try Condition.parse(filter: text, folding: plan.folding, resolve: field).counting(plan.successors)
         } catch {
             // Only this one of the parser's messages would repeat the request.
             throw Failure(position: error.position, message: isUnknownField ? unknownField : error.message)
         }
+        guard plan.successors.isEmpty || filter.root.listedValues <= Limits.filterCodes else {
+            throw Failure(message: "with retired codes, the filter has more than \(Limits.filterCodes) values")
+        }
+        return filter
     }
 
     /// Resolves a `WrittenOrder`. Returns nil for ascending keys.

@@ -17,6 +17,8 @@ package struct CodeSuccessors: Equatable, Sendable {
 
     /// Ascending by their retired codes.
     package private(set) var pairs: [Pair] = []
+    /// The current code of each pair.
+    private var ends: [String] = []
     /// By retired code, and by current code.
     private var currentCodes: [[UInt8]: String] = [:], predecessors: [[UInt8]: [String]] = [:]
 
@@ -32,6 +34,7 @@ package struct CodeSuccessors: Equatable, Sendable {
             var code = pair.successor
             for _ in 1..<Limits.successorSteps { code = direct[Array(code.utf8)] ?? code }
             guard direct[Array(code.utf8)] == nil else { return nil }
+            ends.append(code)
             currentCodes[Array(pair.retired.utf8)] = code
             predecessors[Array(code.utf8), default: []].append(pair.retired)
         }
@@ -100,6 +103,27 @@ extension Condition {
     }
 }
 
+extension Condition.Node {
+    /// The values in its lists of `IN`, each of which a record may be compared with.
+    package var listedValues: Int {
+        switch self {
+        case .and(let nodes), .or(let nodes): nodes.reduce(0) { $0 + $1.listedValues }
+        case .not(let node): node.listedValues
+        case .among(_, let operands): operands.count
+        default: 0
+        }
+    }
+
+    /// Whether it can hold for a further record when one of these fields loses a succession.
+    package func widensWithoutSuccessors(in fields: FieldMask) -> Bool {
+        switch self {
+        case .and(let nodes), .or(let nodes): nodes.contains { $0.widensWithoutSuccessors(in: fields) }
+        case .compare(_, .equal, _), .among, .isNull: false
+        default: !Condition(self).fields.intersection(fields).isEmpty
+        }
+    }
+}
+
 extension CodeSuccessors {
     fileprivate func rewritten(_ node: Condition.Node) -> Condition.Node {
         switch node {
@@ -128,7 +152,7 @@ extension CodeSuccessors {
 
     /// The test, with exceptions for the retired codes that it judges otherwise than their successors.
     private func corrected(_ node: Condition.Node, _ field: FieldID, _ holds: (String) -> Bool) -> Condition.Node {
-        let wrong = pairs.map(\.retired).filter { holds($0) != holds(current(of: $0)) }
+        let wrong = zip(pairs, ends).compactMap { holds($0.retired) != holds($1) ? $0.retired : nil }
         let (lost, gained) = (Self.operands(wrong.filter(holds)), Self.operands(wrong.filter { !holds($0) }))
         let kept: Condition.Node = lost.isEmpty ? node : .and([node, .not(.among(field, lost))])
         return gained.isEmpty ? kept : .or([kept, .among(field, gained)])
@@ -140,6 +164,8 @@ extension CodeSuccessors {
 extension Limits {
     /// Bytes of a code list's successors: 4 for each pair, and its two codes. That is 4,000 pairs of communes' codes.
     package static let successorBytes: Int = 60_000
+    /// Values in a filter's lists once retired codes are added. Without those, its text cannot have as many.
+    package static let filterCodes: Int = conditionTextBytes / 2
     /// Successions from a retired code to a current one.
     package static let successorSteps: Int = 16
 }

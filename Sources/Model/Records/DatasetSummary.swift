@@ -134,7 +134,8 @@ public struct DatasetSummary: Equatable, Sendable {
         out.write(figures != nil)
         out.write(about != nil)
         about?.encode(into: &out)
-        let saysMore = person != nil || about?.source != nil || pause != nil || self.loadedAt != nil || !successors.isEmpty
+        let saysMore =
+            person != nil || about?.source != nil || pause != nil || self.loadedAt != nil || !successors.isEmpty
         if keepsChanges || !orders.isEmpty || saysMore { out.write(keepsChanges) }
         guard !orders.isEmpty || saysMore else { return }
         out.write(UInt8(orders.count))

@@ -7,8 +7,8 @@ public struct Record: Sendable, Equatable {
     public let schemaVersion: UInt32
     /// The log index of its last change; nil if the reader does not see the whole record.
     public let modifiedAt: LogIndex?
-    /// What `WriteCondition.modifiedAt` takes: `modifiedAt`, or else an opaque number for a writer that has read the record
-    /// by its key, and may read and write all of its fields. Nil for any other reader.
+    /// What `WriteCondition.modifiedAt` takes: `modifiedAt`, or else an opaque number for a writer that has read the whole
+    /// record by its key, and may write all of its fields. Nil for any other reader.
     public let version: LogIndex?
     /// The log's time of its last change; nil if the reader does not see the whole record.
     public let modifiedTime: LogTime?

@@ -47,7 +47,8 @@ extension GatedRead {
 
         let accounts = grants.compactMap { plan.grants[$0].account }
         line.right = accounts.isEmpty ? [DisclosureLine.ownerRight] : accounts.map(DisclosureLine.right(ofAgreement:))
-        line.assume(purposes: accounts.compactMap { view.catalogue.agreement(code: DisclosureLine.agreement(in: $0))?.purpose })
+        line.assume(
+            purposes: accounts.compactMap { view.catalogue.agreement(code: DisclosureLine.agreement(in: $0))?.purpose })
         line.fields = question.fields.map(\.name)
         line.selection = [.init(DisclosureLine.answerCriterion, isYes ? "yes" : "no")]
         line.keys = TextList([key])

@@ -28,7 +28,9 @@ final class NoCounts: Sendable {
     func begin(_ subjects: [(subject: Subject, stored: UInt8)], on day: LocalDay) -> Verdict {
         state.withLock { state in
             if day > state.day || day.rawValue < state.day.rawValue - 1 { state = State(day: day) }
-            if subjects.contains(where: { max($1, state.counts[$0] ?? 0) >= Limits.wrongAnswersADay }) { return .stopped }
+            if subjects.contains(where: { max($1, state.counts[$0] ?? 0) >= Limits.wrongAnswersADay }) {
+                return .stopped
+            }
             guard !subjects.contains(where: { state.open.contains($0.subject) }) else { return .busy }
             state.open.formUnion(subjects.map(\.subject))
             return .allowed

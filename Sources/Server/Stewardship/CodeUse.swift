@@ -17,7 +17,8 @@ struct CodeUse: Sendable {
 
     init(_ body: Document, by id: PrincipalID, _ view: borrowing ReadView) {
         let catalogue = view.catalogue
-        guard let principal = catalogue.principal(id), let list = body["dataset"]?.string.flatMap(catalogue.dataset(code:)),
+        guard let principal = catalogue.principal(id),
+            let list = body["dataset"]?.string.flatMap(catalogue.dataset(code:)),
             list.kind == .codeList
         else { return }
         func plan(_ dataset: Dataset, _ time: LogTime) -> AccessPlan {
@@ -38,7 +39,9 @@ struct CodeUse: Sendable {
         users = datasets.map { dataset in
             let fields = dataset.schema.codeLists.filter { $0.list == list.id }.map(\.field)
             let isKnown = dataset.listed || !plan(dataset, time).actions.isEmpty
-            return (isKnown ? dataset.code : nil, RecordQuestions(dataset: dataset.id, fields.map { .isAmong($0, sought) }))
+            return (
+                isKnown ? dataset.code : nil, RecordQuestions(dataset: dataset.id, fields.map { .isAmong($0, sought) })
+            )
         }
     }
 
@@ -50,7 +53,9 @@ struct CodeUse: Sendable {
             try questions.ask(store)
             let codes = Set(questions.found.map { successors.current(of: String(decoding: $0, as: UTF8.self)) })
             guard !codes.isEmpty else { continue }
-            uses.append(["dataset": name.map(Document.string) ?? .null, "codes": .array(codes.sorted().map(Document.string))])
+            uses.append([
+                "dataset": name.map(Document.string) ?? .null, "codes": .array(codes.sorted().map(Document.string)),
+            ])
         }
         return ["isUsed": .bool(isUsed), "uses": .array(uses)]
     }

@@ -102,7 +102,8 @@ package final class LogSearch: LogWalk {
             }
         }
         for _ in 0..<256 where !isFull && candidate == nil {
-            if current.lines.offset >= current.blockEnd, let contents = current.contents, !skip(in: &current, contents) {
+            if current.lines.offset >= current.blockEnd, let contents = current.contents, !skip(in: &current, contents)
+            {
                 return close(current)
             }
             // Later lines are newer than this search, and it is not known whether they were dropped.

@@ -132,6 +132,40 @@ import Testing
         #expect(restored.dataset(code: "units")?.successors.pairs == [.init("214", "219")])
     }
 
+    @Test func anApprovalDoesNotLoosenAQuestionInForce() throws {
+        var world = try world()
+        try world.change(.agreement, Self.asking)
+        let agreement = try #require(world.catalogue.agreement(code: "m"))
+        let reader = try DocumentReader(["fields": ["person"]], level: .newest, allowed: ["fields"])
+        var administrator = Principal.anonymous
+        administrator.role = .administrator
+        let actor = CommandActor(principal: administrator, path: "a/admin", index: LogIndex(900), time: World.now)
+        let error = #expect(throws: CatalogueError.self) { try world.catalogue.approved(agreement, reader, actor) }
+        #expect(error?.path == "fields")
+    }
+
+    @Test func aRestorationSuspendsWhatALostSuccessionWouldWiden() throws {
+        var world = try world()
+        try world.agree("others", ["get"], ["open"], where: "district <> '219'")
+        try world.agree("own", ["get"], ["open"], where: "district = '219'")
+        var restored = world.catalogue
+        try world.change(.dataset, Self.merger)
+        _ = restored.narrow(to: world.catalogue, at: LogIndex(900))
+        #expect(["others", "own"].map { restored.agreement(code: $0)?.state } == [.suspended, .approved])
+    }
+
+    @Test func aFilterStandsForABoundedNumberOfCodes() throws {
+        var world = try world()
+        try world.agree("all", ["scan"], ["district"])
+        let pairs = (1_000..<3_100).map { Document.Member("\($0)", "219") }
+        try world.change(.dataset, ["code": "units", "successors": .object(pairs)])
+        let plan = world.plan()
+        _ = try Query(.scan, filter: "district = '219'", through: plan)
+        #expect(throws: Query.Failure.self) {
+            try Query(.scan, filter: "district = '219' OR district <> '219'", through: plan)
+        }
+    }
+
     @Test func aCaseIsRequiredUnlessAnotherAgreementShowsTheSame() throws {
         var world = try world()
         try world.agree("strict", ["get"], ["open", "person"])

@@ -11,7 +11,7 @@ import Wire
 /// A real store whose log time a test chooses, with the agencies `a`, `b` and `police` and a steward `sys` of each.
 final class StatisticsWorld {
     private let folder: TemporaryFolder
-    private let store: StateStore
+    let store: StateStore
     private var index = LogIndex(0)
     private var time = LogTime.zero
     private var positions: [UInt64: DisclosureMark.Position] = [:]

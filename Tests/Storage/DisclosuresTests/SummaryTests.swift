@@ -119,7 +119,8 @@ import Testing
 
     @Test func theBlocksAreOneFileForGzip() throws {
         try compress()
-        let reader = try LogFileReader(LogFile(log: 7, number: 1, isCompressed: true), in: log.path, on: SystemDisk.shared)
+        let reader = try LogFileReader(
+            LogFile(log: 7, number: 1, isCompressed: true), in: log.path, on: SystemDisk.shared)
         var bytes: [UInt8] = []
         while try reader.next({ bytes += $0 }) != nil {}
         #expect(bytes == log.contents[1] && reader.member.inFile > 0)
@@ -162,7 +163,11 @@ import Testing
     @Test func aVerificationFindsAForgedSummary() throws {
         try compress()
         func check() throws -> [String] {
-            log.finish(SummaryCheck(of: try folder(), after: LogSearch(LogQuery(), in: try LogFolder("/none"), showsAll: false, marked: nil))).gaps
+            log.finish(
+                SummaryCheck(
+                    of: try folder(),
+                    after: LogSearch(LogQuery(), in: try LogFolder("/none"), showsAll: false, marked: nil))
+            ).gaps
         }
         #expect(try check().isEmpty)
         let file = LogFile(log: 7, number: 2, isCompressed: true)
@@ -186,9 +191,14 @@ import Testing
         for isCompressed in [false, true] {
             if isCompressed { try compress() }
             let (rows, gaps) = try sums()
-            let found = rows.map { (["\($0.day.rawValue)", $0.principal, $0.officer, $0.purpose], [$0.persons, $0.questions]) }
+            let found = rows.map {
+                (["\($0.day.rawValue)", $0.principal, $0.officer, $0.purpose], [$0.persons, $0.questions])
+            }
             #expect(Dictionary(uniqueKeysWithValues: found) == expected && gaps.isEmpty)
-            #expect(zip(rows, rows.dropFirst()).allSatisfy { max($0.persons, $0.questions) >= max($1.persons, $1.questions) })
+            #expect(
+                zip(rows, rows.dropFirst()).allSatisfy {
+                    max($0.persons, $0.questions) >= max($1.persons, $1.questions)
+                })
         }
         #expect(try sums(of: ["h"]).rows.isEmpty)
     }

@@ -33,6 +33,12 @@ import Testing
             try refusal("h219", .modifiedAt(index), in: world) == nil && refusal("h219", .present, in: world) == nil)
     }
 
+    /// It would confirm a guess of the other fields, whose reading is logged.
+    @Test func aReadOfSomeFieldsHasNoVersion() throws {
+        let some = try world().get("houses", "h219", as: "b/sys", fields: FieldMask([FieldID(2)]))
+        #expect(some != nil && some?.version == nil)
+    }
+
     @Test func aHiddenRecordFailsAsAnAbsentOneDoes() throws {
         let world = try world()
         let index = try #require(try world.get("houses", "h213")?.modifiedAt)

@@ -193,14 +193,14 @@ final class Fixture {
     }
 
     /// What the principal gets of a record.
-    func get(_ dataset: String, _ key: String, as path: String = "a/sys") throws -> Record? {
+    func get(_ dataset: String, _ key: String, as path: String = "a/sys", fields: FieldMask? = nil) throws -> Record? {
         let principal = try principal(path), dataset = try self.dataset(dataset)
         let bytes: [UInt8]? = try store.withReadView { view throws(StoreError) in
             let who = view.catalogue.principal(principal)!, what = view.catalogue.dataset(dataset)!
             let plan = AccessPlan.compile(for: who, dataset: what, in: view.catalogue, at: view.state.time)
             return try view.get(Array(key.utf8), through: plan) { record in
                 var out: [UInt8] = []
-                record.write(into: &out, requested: nil)
+                record.write(into: &out, requested: fields)
                 return out
             }
         }

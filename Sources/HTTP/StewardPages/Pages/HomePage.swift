@@ -98,7 +98,9 @@ struct HomePage {
             [reader.officer, reader.systemName].compactMap(\.self).joined(separator: " · "),
             link: visit.link("/readers?month=\((reader.day ?? "").prefix(7))"),
             words.say("\(size) persons or questions on \(day)."),
-            facts: "\(usual == 0 ? words.say("No reads in the weeks before") : words.say("A usual day has \(words.number(usual))"))")
+            facts:
+                "\(usual == 0 ? words.say("No reads in the weeks before") : words.say("A usual day has \(words.number(usual))"))"
+        )
     }
 
     /// Nil for a duty that is far off, or that another section shows.

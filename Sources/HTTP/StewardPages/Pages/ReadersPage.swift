@@ -20,7 +20,8 @@ struct ReadersPage {
     func page() async throws(Problem) -> WebResponse {
         let readers = try await readers(rows: Self.rows)
         let report = ReportDocument(readers, in: visit.language)
-        let query = "?month=\(PercentEncoding.encoded(readers.period))&dataset=\(PercentEncoding.encoded(dataset ?? ""))"
+        let query =
+            "?month=\(PercentEncoding.encoded(readers.period))&dataset=\(PercentEncoding.encoded(dataset ?? ""))"
         let lead: HTML = """
             <form class="fields" action="\(visit.link("/readers"))" method="get">
             \(UsagePage(visit: visit).choice(of: readers.period))
@@ -42,7 +43,8 @@ struct ReadersPage {
         if let dataset { report.notes.append("Only the dataset \(dataset) is in this report.") }
         guard let bytes = try? report.workbook(in: Localization(visit.language)) else { throw Problem(.internal) }
         var response = WebResponse(type: Route.FileKind.xlsx.type, bytes: bytes)
-        response.headers.add(name: "Content-Disposition", value: #"attachment; filename="readers-\#(readers.period).xlsx""#)
+        response.headers.add(
+            name: "Content-Disposition", value: #"attachment; filename="readers-\#(readers.period).xlsx""#)
         return response.stating(report.completeness)
     }
 
@@ -80,7 +82,8 @@ struct ReadersPage {
                 <title>\(name(day)): \(words.number(UInt64(size(day))))</title></rect>
                 """
         }
-        let caption = words.say("Persons or questions a day. The most were \(words.number(UInt64(size(peak)))), on \(name(peak)).")
+        let caption = words.say(
+            "Persons or questions a day. The most were \(words.number(UInt64(size(peak)))), on \(name(peak)).")
         return """
             <figure class="days"><figcaption>\(caption)</figcaption>
             <svg viewBox="0 0 \(String(10 * days.count)) 100" preserveAspectRatio="none" aria-hidden="true">\(columns)</svg>

@@ -47,7 +47,9 @@ struct ReadersRecordPage {
     }
 
     private func table(of lines: [Document]) -> HTML {
-        guard !lines.isEmpty else { return "<p>\(words.say("The log has no read of this key. Capitals must match."))</p>" }
+        guard !lines.isEmpty else {
+            return "<p>\(words.say("The log has no read of this key. Capitals must match."))</p>"
+        }
         let none = words.say("Not stated")
         let rows = lines.map { line -> [HTML] in
             let time = line["time"]?.string.flatMap(TimestampText.parse).map(words.time) ?? ""

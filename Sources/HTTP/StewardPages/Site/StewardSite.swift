@@ -70,7 +70,8 @@ package struct StewardSite: Responder {
     private func answer(_ request: WebRequest, _ frame: Frame) async -> WebResponse {
         let errors = ErrorPages(frame: frame)
         let takesPosts =
-            frame.address.path == ReadersRecordPage.path || frame.address.isForm || frame.address.isRecords && settings.records != nil
+            frame.address.path == ReadersRecordPage.path || frame.address.isForm
+            || frame.address.isRecords && settings.records != nil
         let methods: [HTTPMethod] = takesPosts ? [.GET, .HEAD, .POST] : [.GET, .HEAD]
         guard methods.contains(request.method) else { return errors.page(.method(allowed: methods)) }
         guard request.method != .POST || isSameOrigin(request.headers) else { return errors.otherSite }

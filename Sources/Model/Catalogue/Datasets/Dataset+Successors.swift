@@ -20,7 +20,8 @@ extension Dataset {
     func successors(describedBy reader: DocumentReader) throws(CatalogueError) -> CodeSuccessors {
         guard let value = reader.value("successors") else { return CodeSuccessors() }
         guard let members = value.members, kind == .codeList || members.isEmpty else {
-            throw CatalogueError(path: "successors", message: "expected a code list, and a map of retired codes to codes")
+            throw CatalogueError(
+                path: "successors", message: "expected a code list, and a map of retired codes to codes")
         }
         var pairs: [CodeSuccessors.Pair] = []
         var bytes = 0
@@ -43,7 +44,8 @@ extension Dataset {
         guard let successors = CodeSuccessors(pairs) else {
             throw CatalogueError(
                 path: "successors",
-                message: "each retired code must be named once, and lead to a current one in \(Limits.successorSteps) steps")
+                message:
+                    "each retired code must be named once, and lead to a current one in \(Limits.successorSteps) steps")
         }
         return successors
     }
@@ -69,15 +71,23 @@ extension Catalogue {
         let users = before.successors == changed.successors ? [] : datasets(using: changed.id)
         return ([changed] + users.filter { $0.id != changed.id }).flatMap { dataset -> [Agreement] in
             let (was, now) = (old.dataset(dataset.id).map(old.successors) ?? [], successors(in: dataset))
-            let differing = (was + now).map(\.field).filter { field in
-                was.first { $0.field == field }?.codes != now.first { $0.field == field }?.codes
-            }
+            let differing = FieldMask(differingIn: was, now)
             guard !differing.isEmpty else { return [] }
             return agreements(about: dataset.id).filter { agreement in
                 guard let condition = agreement.condition else { return false }
-                return differing.contains(where: condition.fieldsComparedWithAttributes.contains)
+                return !differing.intersection(condition.fieldsComparedWithAttributes).isEmpty
                     || condition.counting(was) != condition.counting(now)
             }
         }
+    }
+}
+
+extension FieldMask {
+    /// The fields that have other successors in the one than in the other.
+    init(differingIn a: FieldSuccessors, _ b: FieldSuccessors) {
+        self.init(
+            (a + b).map(\.field).filter { field in
+                a.first { $0.field == field }?.codes != b.first { $0.field == field }?.codes
+            })
     }
 }

@@ -67,6 +67,11 @@ extension Catalogue {
         if new.actions.isEmpty { return nil }
         if new.fields != old.fields, new.fields.intersection(dataset.schema.mask).isEmpty { return nil }
         if let from = new.from, let until = new.until, from >= until { return nil }
+        // Only the successions of both catalogues stay, and `<>` excludes fewer records by them.
+        let regrouped = FieldMask(differingIn: successors(in: dataset), later.successors(in: endDataset))
+        if [old, end].contains(where: { $0.condition?.root.widensWithoutSuccessors(in: regrouped) == true }) {
+            return nil
+        }
         // A condition on a deleted field holds for no record, and would hold again with the field.
         let deleted = dataset.schema.mask.subtracting(endDataset.schema.mask)
         if let named = end.condition?.fields, !named.intersection(deleted).isEmpty { return nil }

@@ -22,7 +22,9 @@ extension Dataset {
         new.keepsChanges = keepsChanges && end.keepsChanges
         new.pauses = pauses.narrowed(to: end.pauses)
         // A succession that was taken back may have given a commune another's records.
-        let kept = successors.pairs.filter { end.successors.current(of: $0.retired) == end.successors.current(of: $0.successor) }
+        let kept = successors.pairs.filter {
+            end.successors.current(of: $0.retired) == end.successors.current(of: $0.successor)
+        }
         new.successors = CodeSuccessors(kept) ?? CodeSuccessors()
         if person == nil { new.person = samePerson(as: end) }
         return new

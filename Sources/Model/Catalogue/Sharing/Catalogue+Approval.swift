@@ -53,6 +53,11 @@ extension Catalogue {
         let granted = old.actions(on: dataset)
         let actions = try Self.actions(reader, among: granted) ?? granted
         new.actions = actions
+        guard old.state == .proposed || !new.loosens(old) else {
+            throw CatalogueError(
+                path: "fields",
+                message: "with fewer fields, match lets each be guessed more easily; make another agreement")
+        }
         new.keepAdding(of: old, on: dataset)
         if granted.subtracting(actions).contains(.add) { new.wasWhole = false }
         if let further = try condition(reader, on: dataset) {

@@ -25,7 +25,7 @@ package struct StewardCommand: Equatable, Sendable {
     /// Whether it is an approval that names narrower terms.
     package var narrows: Bool {
         let terms: [StewardVerb.Member] = [.fields, .actions, .condition, .until, .recordsADay, .caseRequired]
-        return verb == .approve && terms.contains { document[$0.rawValue] ?? .null != .null }
+        return verb == .approve && terms.contains { ![.null, false].contains(document[$0.rawValue] ?? .null) }
     }
 
     /// The members of an agreement's group that it is about; nil if it is about the whole object.

@@ -20,7 +20,8 @@ extension KhoClient {
         guard (1...Limits.fieldsPerDataset).contains(values.count) else {
             throw .invalid("a question has 1 to \(Limits.fieldsPerDataset) values")
         }
-        for (field, text) in values where field.utf8.count > Limits.nameBytes || text.utf8.count > Limits.matchValueBytes {
+        for (field, text) in values
+        where field.utf8.count > Limits.nameBytes || text.utf8.count > Limits.matchValueBytes {
             throw .invalid("a name has at most \(Limits.nameBytes) bytes, and a value \(Limits.matchValueBytes)")
         }
         let preamble = try options.preamble(dataset)

@@ -41,7 +41,8 @@ extension AdminService {
             let began: Int64 = stack.disclosures.now
             let found = try await inventory(of: LogQuery().days, stack)
             let verification = LogVerification.of(
-                found.folder.without(found.copied), keptFrom: found.place.keptFrom, isCopy: false, expiredLogs: found.expired,
+                found.folder.without(found.copied), keptFrom: found.place.keptFrom, isCopy: false,
+                expiredLogs: found.expired,
                 gaps: found.gaps
             ) { log, position in
                 (try? storedMarks(of: log, after: position, stack))?.map { KeptMark($0) }

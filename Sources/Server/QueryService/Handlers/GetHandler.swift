@@ -88,7 +88,8 @@ enum GetHandler {
         return nil
     }
 
-    static func match(_ message: Match, _ exchange: borrowing Exchange, _ view: borrowing ReadView) throws(ReadRefusal) {
+    static func match(_ message: Match, _ exchange: borrowing Exchange, _ view: borrowing ReadView) throws(ReadRefusal)
+    {
         let dataset = message.preamble.dataset
         let isOwner = view.catalogue.dataset(dataset).flatMap { view.catalogue.principal(exchange.principal)?.owns($0) }
         guard let plan = exchange.plan(dataset, for: isOwner == true ? .get : .match, view) else { return }

@@ -37,7 +37,8 @@ struct LogInquiry: Sendable {
         guard let times = CalendarMonth.period(period)?.times else {
             throw .invalid("period", "expected a month such as 2026-11, a quarter such as 2026-Q4, or a year")
         }
-        var datasets = try request.dataset.map { code throws(StewardError) in [try dataset(code, for: asker)] }
+        var datasets =
+            try request.dataset.map { code throws(StewardError) in [try dataset(code, for: asker)] }
             ?? catalogue.datasets.filter(asker.acts(forOwnerOf:))
         if let code = request.agency {
             let agency = catalogue.agency(code: code)?.id

@@ -21,7 +21,8 @@ extension StewardService {
         let most = max(1, min(Int(clamping: request.rows ?? .max), Limits.readerListRows, bytesMax / 4_096))
         let answer = await withCheckedContinuation { continuation in
             searching.async {
-                continuation.resume(returning: Readers(request, inquiry, answers, hasGaps: hasGaps, most: most).document)
+                continuation.resume(
+                    returning: Readers(request, inquiry, answers, hasGaps: hasGaps, most: most).document)
             }
         }
         guard request.isForUnusual else { return answer }

@@ -70,7 +70,9 @@ struct TermFilter {
     init(_ terms: [Term]) {
         width = terms.count / (Self.stripes * Self.termsPerCell) + 1
         cells = [Cell](repeating: .zero, count: width * Self.stripes)
-        for term in terms { cells[Self.stripe(of: term) * width + Self.cell(of: term, in: width)] |= Self.bits(of: term) }
+        for term in terms {
+            cells[Self.stripe(of: term) * width + Self.cell(of: term, in: width)] |= Self.bits(of: term)
+        }
     }
 
     static func stripe(of term: Term) -> Int { Int(term.hash >> 58) }

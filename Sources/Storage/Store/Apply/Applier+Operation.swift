@@ -67,7 +67,8 @@ extension Applier {
         }
         if mayAsk {
             guard mayAddAlone || Self.holds(operation.condition, of: old) else { return .refused(.conflict) }
-        } else if let reason = target.refusal(of: operation.condition, onOwn: old, key: bytes.extracting(operation.key)) {
+        } else if let reason = target.refusal(of: operation.condition, onOwn: old, key: bytes.extracting(operation.key))
+        {
             return .refused(reason)
         }
         if let digest = operation.shownDigest, try Self.shownDigest(of: old, kind, target) != digest {
@@ -245,7 +246,8 @@ extension Applier.WriteTarget {
     /// Judges such a condition. A hidden record fails it as an absent one does. The index that the answer to a write has
     /// told serves as well as the version.
     @inline(never)
-    fileprivate func refusal(of condition: WriteCondition, onOwn record: RecordView?, key: RawSpan) -> Rejection.Reason? {
+    fileprivate func refusal(of condition: WriteCondition, onOwn record: RecordView?, key: RawSpan) -> Rejection.Reason?
+    {
         guard let record, plan.shows(record) else { return .conflict }
         guard let version = plan.version(of: record, key: key) else { return .denied }
         guard case .modifiedAt(let asked) = condition else { return nil }

@@ -136,7 +136,8 @@ struct DisclosureCommand: ParsableCommand {
             let reads = try await StewardPort(nodes.access).call(.reads, request.document, as: RecordReads.self)
             var lack = Completeness(logHasGaps: reads.hasGaps)
             if reads.isCut {
-                lack.add(Completeness(["older reads are left out"], remedy: "choose other days with --since and --until"))
+                lack.add(
+                    Completeness(["older reads are left out"], remedy: "choose other days with --since and --until"))
             }
             CommandDoubts.add(lack)
             return reads
