@@ -47,15 +47,17 @@ struct CodeUse: Sendable {
 
     /// Reads the datasets through, some hundred nanoseconds a record. Blocks.
     func answer(_ store: StateStore) throws(StoreError) -> Document {
-        var uses: [Document] = []
+        // Datasets without a name are one, so that their number is not told.
+        var codes: [String: Set<String>] = [:]
         for (name, unasked) in users {
             var questions = unasked
             try questions.ask(store)
-            let codes = Set(questions.found.map { successors.current(of: String(decoding: $0, as: UTF8.self)) })
-            guard !codes.isEmpty else { continue }
-            uses.append([
-                "dataset": name.map(Document.string) ?? .null, "codes": .array(codes.sorted().map(Document.string)),
-            ])
+            for code in questions.found {
+                codes[name ?? "", default: []].insert(successors.current(of: String(decoding: code, as: UTF8.self)))
+            }
+        }
+        let uses = codes.sorted { $0.key < $1.key }.map { name, codes -> Document in
+            ["dataset": name.isEmpty ? .null : .string(name), "codes": .array(codes.sorted().map(Document.string))]
         }
         return ["isUsed": .bool(isUsed), "uses": .array(uses)]
     }

@@ -19,13 +19,20 @@ package final class StewardService: Sendable {
     private let changing: DispatchQueue = DispatchQueue(label: "kho-changes")
     /// A third one, so that no visitor of the public pages delays a steward.
     private let publishing: DispatchQueue = DispatchQueue(label: "kho-public")
-    /// One for work that may take seconds: adding up readers, and looking for codes.
+    /// Two for work that may take seconds: adding up readers, and looking for codes.
     let searching: DispatchQueue = DispatchQueue(label: "kho-searches")
+    private let scanning: DispatchQueue = DispatchQueue(label: "kho-codes")
     /// By the codes of some datasets, their unusual readers.
     let unusual: Mutex<[[String]: (answer: Document, until: MonotonicTime)]> = Mutex([:])
     private let throttle = Mutex(ChangeThrottle())
-    /// For each principal with a change in progress, its further changes that wait.
-    private let waiting = Mutex<[PrincipalID: ArraySlice<CheckedContinuation<Void, Never>>]>([:])
+    /// For each turn that is taken, the further requests that wait for it.
+    private let waiting = Mutex<[Turn: ArraySlice<CheckedContinuation<Void, Never>>]>([:])
+
+    /// A principal has one change in progress at a time, and one long search. So others get their turns between.
+    private struct Turn: Hashable {
+        let principal: PrincipalID
+        var isSearch: Bool = false
+    }
 
     /// - Parameter clock: the throttle's clock.
     package init(
@@ -45,6 +52,10 @@ package final class StewardService: Sendable {
         _ method: StewardMethod, _ body: Document, from caller: StewardCaller, bytesMax: Int = Limits.frameBytes,
         terms: inout [Document]
     ) async -> Result<Document, StewardError> {
+        let search =
+            [.readers, .reads, .codesUsed].contains(method) ? Turn(principal: caller.principal, isSearch: true) : nil
+        if let search { await enter(search) }
+        defer { if let search { leave(search) } }
         do throws(StewardError) {
             switch method {
             case .erasure: return .success(try await erasureTerms(body, for: caller))
@@ -69,8 +80,8 @@ package final class StewardService: Sendable {
                 try StewardQueries.answer(method, body, from: caller, as: asker, bytesMax: bytesMax, view)
             }
         }
-        await enter(caller.principal)
-        defer { leave(caller.principal) }
+        await enter(Turn(principal: caller.principal))
+        defer { leave(Turn(principal: caller.principal)) }
         do throws(StewardError) {
             let command = StewardCommand(verb: verb, document: body, endUser: caller.endUser)
             return .success(try await change(command, by: caller, terms: &terms))
@@ -92,7 +103,7 @@ package final class StewardService: Sendable {
             CodeUse(body, by: caller.principal, view)
         }.get()
         let answer: Result<Document, StoreError> = await withCheckedContinuation { continuation in
-            searching.async { [store] in
+            scanning.async { [store] in
                 continuation.resume(returning: Result { () throws(StoreError) in try use.answer(store) })
             }
         }
@@ -158,22 +169,22 @@ package final class StewardService: Sendable {
         }
     }
 
-    /// Returns when no other change of the principal is in progress.
-    private func enter(_ principal: PrincipalID) async {
+    /// Returns when no other request has the turn.
+    private func enter(_ turn: Turn) async {
         await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
             let isFirst = waiting.withLock { waiting in
-                guard waiting[principal]?.append(continuation) == nil else { return false }
-                waiting[principal] = []
+                guard waiting[turn]?.append(continuation) == nil else { return false }
+                waiting[turn] = []
                 return true
             }
             if isFirst { continuation.resume() }
         }
     }
 
-    private func leave(_ principal: PrincipalID) {
+    private func leave(_ turn: Turn) {
         let next: CheckedContinuation<Void, Never>? = waiting.withLock { waiting in
-            if let next = waiting[principal]?.popFirst() { return next }
-            waiting[principal] = nil
+            if let next = waiting[turn]?.popFirst() { return next }
+            waiting[turn] = nil
             return nil
         }
         next?.resume()

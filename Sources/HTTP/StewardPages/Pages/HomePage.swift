@@ -15,6 +15,8 @@ struct HomePage {
     private let undecided: Int
     /// The readers who were far above their usual day.
     private let unusual: [Readers.Row]
+    /// Whether further ones may be missing.
+    private let mayLackReaders: Bool
 
     /// How far the page looks back for answers, and ahead for duties and ends of terms: 30 days.
     private static let horizonDays: Int64 = 30, horizonMilliseconds: Int64 = horizonDays * 86_400_000
@@ -34,7 +36,9 @@ struct HomePage {
         readers.isForUnusual = true
         // The duties matter also while the log cannot be read.
         let answer = visit.agency.datasets.isEmpty ? nil : try? await visit.call(.readers, readers.document)
-        unusual = answer.flatMap { try? Readers(document: $0) }?.unusual ?? []
+        let found = answer.flatMap { try? Readers(document: $0) }
+        unusual = found?.unusual ?? []
+        mayLackReaders = found?.hasGaps ?? !visit.agency.datasets.isEmpty
     }
 
     private var words: Words { visit.words }
@@ -52,6 +56,8 @@ struct HomePage {
             Markup.cards(words.say("Requests to answer"), requests, empty: words.say("No request waits for you.")),
             Markup.cards(words.say("New members to accept"), members),
             Markup.cards(words.say("Far more reads than usual"), unusual.map(card)),
+            mayLackReaders
+                ? "<p class=\"soft\">\(words.say("Not all reads of the last weeks could be checked."))</p>\n" : "",
             Markup.cards(words.say("Other duties"), upkeep),
             undecided == 0
                 ? "" : Markup.warning(words.say("Further agreements that lack your decision: \(undecided).")),

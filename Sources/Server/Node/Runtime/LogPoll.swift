@@ -104,7 +104,11 @@ final class LogPoll: MemberLogs {
         let place = LogInventory.Place(configuration, log)
         let datasets = question.datasets.map { (code: $0.code, since: day($0.since)) }
         let first = max(question.firstDay.map(day) ?? place.keptFrom, datasets.map(\.since).min() ?? place.keptFrom)
-        guard first <= day(question.lastDay) else { return LogAnswer(LogPiece(), sums: ReaderSums().encoded()) }
+        guard first <= day(question.lastDay) else {
+            var piece = LogPiece()
+            if datasets.contains(where: { $0.since <= day(question.lastDay) }) { piece.gaps = ["files have expired"] }
+            return LogAnswer(piece, sums: ReaderSums().encoded())
+        }
         let days = first...day(question.lastDay)
         guard store.damage == nil, let known = try? gaps.all(),
             let inventory = try? LogInventory(of: days, at: place, gaps: known, store)
@@ -127,7 +131,11 @@ final class LogPoll: MemberLogs {
         var step = WalkStep()
         while !step.isLast, .now() < deadline {
             step = search.step()
-            piece.rows += step.rows.filter { $0["event"] == "read" || $0["event"] == "asked" }
+            piece.rows += step.rows.filter { $0["event"] == "read" || $0["event"] == "asked" }.map { row in
+                // A request may name the key a thousand times.
+                let once = Document.array(Array((row["keys"]?.array ?? []).prefix(1)))
+                return .object((row.members ?? []).map { $0.name == "keys" ? .init($0.name, once) : $0 })
+            }
             piece.rows.removeFirst(max(0, piece.rows.count - Limits.recordReads - 1))
             piece.gaps += step.gaps
         }

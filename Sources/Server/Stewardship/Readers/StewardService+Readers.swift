@@ -42,7 +42,11 @@ extension StewardService {
         // Lines of one moment stay in the reverse of their order.
         let all = answers.flatMap(\.piece.rows).sorted { $0["time"]?.string ?? "" < $1["time"]?.string ?? "" }
         var reads = RecordReads()
-        reads.lines = all.suffix(max(1, min(Limits.recordReads, bytesMax / 4_096))).reversed()
+        var bytes = 1_024
+        reads.lines = all.suffix(Limits.recordReads).reversed().prefix { line in
+            bytes += line.encoded().count
+            return bytes < bytesMax
+        }
         reads.isCut = reads.lines.count < all.count
         reads.hasGaps = hasGaps
         return reads.document

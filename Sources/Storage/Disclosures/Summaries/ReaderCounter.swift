@@ -48,7 +48,8 @@ package final class ReaderCounter: Sendable {
         plainFiles.withLock { $0 = $0.filter { folder.files.contains($0.key) } }
         var total = ReaderSums()
         var gaps = folder.missingFiles(on: choice.days, marked: marked)
-        for file in folder.files {
+        // Where time runs out, the newest days matter most.
+        for file in folder.files.reversed() {
             guard .now() < deadline else { return (total, gaps + ["the files could not be read in time"]) }
             guard total.count <= Limits.readerRows else { return (total, gaps + ["there are too many sums"]) }
             do throws(DiskError) {
