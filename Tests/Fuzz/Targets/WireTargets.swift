@@ -87,6 +87,8 @@ private func fuzzMessages(_ bytes: [UInt8]) throws {
     case .records: try stable(RecordsReply.self, body)
     case .scanBatch: try stable(ScanBatch.self, body)
     case .counted: try stable(Counted.self, body)
+    case .match: try stable(Match.self, body)
+    case .matched: try stable(Matched.self, body)
     case .changes: try stable(Changes.self, body)
     case .written: try stable(Written.self, body)
     case .adminReply: try stable(AdminReply.self, body)
