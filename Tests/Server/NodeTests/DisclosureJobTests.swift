@@ -39,7 +39,10 @@ import Wire
 
         func step() -> WalkStep {
             steps += 1
-            return WalkStep(rows: [.int(steps)], isLast: steps == 3)
+            var step = WalkStep()
+            step.rows = [.int(steps)]
+            step.isLast = steps == 3
+            return step
         }
     }
 
