@@ -145,7 +145,8 @@ let product: [Target] = [
     // Formats: files, reports and languages.
     module("Sources/Formats/OpenAPI", uses: ["Tabular", "Records", "Core"], settings: unoptimized),
     module(
-        "Sources/Formats/Imports", uses: ["Inference", "Tabular", "KhoClient", "Core"], settings: unoptimizedInTests),
+        "Sources/Formats/Imports", uses: ["Inference", "Tabular", "KhoClient", "Wire", "Core"],
+        settings: unoptimizedInTests),
     module("Sources/Formats/Databases", uses: ["Tabular", "Records", "Threads", "Core"], settings: unoptimizedInTests),
     module("Sources/Formats/Inference", uses: ["Tabular", "Catalogue", "Records", "JSON", "Core"]),
     module(
@@ -195,7 +196,8 @@ let product: [Target] = [
     module(
         "Sources/Server/Gate",
         uses: [
-            "Reads", "Replica", "Disclosures", "Store", "Wire", "Access", "Catalogue", "Records", "Cryptography", "JSON",
+            "Reads", "Replica", "Disclosures", "Store", "Wire", "Access", "Catalogue", "Records", "Cryptography",
+            "JSON",
             "Core",
         ]),
     module("Sources/Server/Reads", uses: ["Store", "Wire", "Access", "Records", "Core"]),
@@ -413,7 +415,8 @@ let testTargets: [Target] = [
     tests(
         "Tests/HTTP/StewardPagesTests",
         uses: [
-            "kho", "kho-http", "StewardPages", "HTTPGateway", "Tabular", "khod", "KhoClient", "Records", "Configuration", "JSON",
+            "kho", "kho-http", "StewardPages", "HTTPGateway", "Tabular", "khod", "KhoClient", "Records",
+            "Configuration", "JSON",
             "Core", "Harness", "TestSupport", nio,
         ]),
     tests(
@@ -425,7 +428,8 @@ let testTargets: [Target] = [
         ]),
 
     // Formats.
-    tests("Tests/Formats/DatabasesTests", uses: ["kho", "khod", "Databases", "JSON", "Core", "Harness", "TestSupport"]),
+    tests(
+        "Tests/Formats/DatabasesTests", uses: ["kho", "khod", "Databases", "JSON", "Core", "Harness", "TestSupport"]),
     tests("Tests/Formats/ImportsTests", uses: ["Imports", "Inference", "Tabular", "KhoClient", "Core"]),
     tests(
         "Tests/Formats/ReportsTests",
@@ -570,7 +574,9 @@ if chosen == ["kho-fuzz"], let replay = package.targets.first(where: { $0.name =
             name: "kho-fuzz", dependencies: replay.dependencies.dropLast(), path: replay.path,
             exclude: ["README.md", "run", "Cases", "ReplayTests.swift"], swiftSettings: common,
             linkerSettings: [.unsafeFlags(fuzzer)]))
-    for target in package.targets { target.swiftSettings?.append(.unsafeFlags(fuzzer + ["-O", "-Xfrontend", "-gline-tables-only"])) }
+    for target in package.targets {
+        target.swiftSettings?.append(.unsafeFlags(fuzzer + ["-O", "-Xfrontend", "-gline-tables-only"]))
+    }
 }
 
 // `swift build` takes one `--product` or builds all, and `--build-tests` builds every test. So the rest is left out here.

@@ -57,8 +57,8 @@ package struct RequestMetrics: Sendable {
         }
     }
 
-    /// The answered requests by operation, errors included.
-    private var answers = InlineArray<14, Int>(repeating: 0)
+    /// The answered requests by operation, errors included. Its size is the number of `Operation`s.
+    private var answers = InlineArray<15, Int>(repeating: 0)
     /// The errors by operation and failure.
     private var failures = [Int](repeating: 0, count: Operation.allCases.count * Failure.allCases.count)
 

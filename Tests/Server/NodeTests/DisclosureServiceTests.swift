@@ -132,7 +132,9 @@ import Wire
             try await wait("the node's note") {
                 earlier.expiredBefore(on: today)?.rawValue ?? 0 >= today.rawValue - 400
             }
-            try await wait("compression") { Files.names(in: node.folder) == names.map { $0 + ".gz" } }
+            try await wait("compression") {
+                Files.names(in: node.folder) == names.flatMap { [$0 + ".gz", $0.replacing("jsonl", with: "summary")] }
+            }
             earlier.noteRemoval(by: today, on: today)
             for name in names.prefix(2) { try #require(unlink(node.folder + "/" + name + ".gz") == 0) }
             try await wait("only the second file is missed") {
@@ -181,7 +183,7 @@ import Wire
         try await node.addFile(keys: ["marked late"], daysAgo: 450, markedDaysAgo: 398)
         try await node.addFile(keys: ["not marked"], daysAgo: 420, markedDaysAgo: nil)
         func files() -> [Substring] { Files.names(in: node.folder).map { $0.dropFirst(17) } }
-        let kept: [Substring] = ["000002.jsonl.gz", "000003.jsonl.gz"]
+        let kept: [Substring] = ["000002.jsonl.gz", "000002.summary", "000003.jsonl.gz", "000003.summary"]
         try await node.run {
             try await until("the first file is removed", saying: { "\(files())" }) { files() == kept }
             #expect(try await node.succeed("disclosure.mark")["marked"] == true)

@@ -106,7 +106,8 @@ import Wire
         let today = try StatisticsWorld.day("2026-11-30")
         // By officer, the persons of each day until today.
         let histories: [(officer: String, persons: [Int])] = [
-            ("curious", [20, 30, 10, 0, 400]), ("busy", [500, 450, 600, 500, 900]), ("small", [1, 1, 1, 1, 99]),
+            ("curious", [20, 30, 10, 0, 400]), ("busy", [500, 550, 500, 0, 0, 450, 600, 500, 900]),
+            ("small", [1, 1, 1, 1, 99]),
             ("new", [0, 0, 0, 150, 160]), ("past", [900, 0, 0, 0, 0, 0, 0, 0]),
         ]
         var bytes: [UInt8] = []

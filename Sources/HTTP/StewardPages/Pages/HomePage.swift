@@ -99,14 +99,14 @@ struct HomePage {
     private func card(_ reader: Readers.Row) -> HTML {
         let size = words.number(UInt64(clamping: max(reader.persons, reader.questions)))
         let day = reader.day.flatMap { CalendarDate(text: $0) }.map { words.day(LocalDay(rawValue: $0.day)) } ?? ""
-        let usual = UInt64(clamping: reader.usual ?? 0)
+        let usual = words.number(UInt64(clamping: reader.usual ?? 0))
+        let before =
+            reader.usual == 0 ? words.say("No reads in the weeks before") : words.say("A usual day has \(usual)")
         return Markup.card(
             [reader.officer, reader.systemName].compactMap(\.self).joined(separator: " · "),
             link: visit.link("/readers?month=\((reader.day ?? "").prefix(7))"),
             words.say("\(size) persons or questions on \(day)."),
-            facts:
-                "\(usual == 0 ? words.say("No reads in the weeks before") : words.say("A usual day has \(words.number(usual))"))"
-        )
+            facts: "\(before)")
     }
 
     /// Nil for a duty that is far off, or that another section shows.

@@ -82,8 +82,8 @@ struct ReadersPage {
                 <title>\(name(day)): \(words.number(UInt64(size(day))))</title></rect>
                 """
         }
-        let caption = words.say(
-            "Persons or questions a day. The most were \(words.number(UInt64(size(peak)))), on \(name(peak)).")
+        let (most, when) = (words.number(UInt64(size(peak))), name(peak))
+        let caption = words.say("Persons or questions a day. The most were \(most), on \(when).")
         return """
             <figure class="days"><figcaption>\(caption)</figcaption>
             <svg viewBox="0 0 \(String(10 * days.count)) 100" preserveAspectRatio="none" aria-hidden="true">\(columns)</svg>

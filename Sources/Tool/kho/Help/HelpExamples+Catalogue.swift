@@ -67,6 +67,7 @@ extension HelpExamples {
         "report catalogue": "kho report catalogue -f annex.xlsx",
         "report due": "kho report due --within 60",
         "report sharing": "kho report sharing 2026-11 -f sharing.html",
+        "report readers": "kho report readers -f readers.xlsx",
         "report quality": "kho report quality shops -f quality.xlsx",
     ]
 
