@@ -155,7 +155,7 @@ extension ProcessTests {
             - {kind: principal, agency: xa-0, code: cua, steward: true, attributes: {xa: X000}}
             - {kind: codeList, code: xa, owner: so, class: open, key: ma, fields: [{name: ten, kind: string, sensitivity: public}]}
             - {kind: data, code: ho, owner: so, class: sharedOnRequest, key: so, keySensitivity: personal, person: so,
-               changes: true, indexes: [{columns: [xa]}], fields: [{name: ten, kind: string, sensitivity: personal},
+               changes: true, indexes: [{fields: [xa]}], fields: [{name: ten, kind: string, sensitivity: personal},
                {name: sinh, kind: date, sensitivity: personal}, {name: xa, kind: string, sensitivity: internal, codeList: xa}]}
             - {kind: agreement, code: cua-xa, dataset: ho, consumer: xa-0/cua, actions: [get, scan, count, watch],
                fields: "*", where: "xa = $principal.xa", purpose: Quản lý}

@@ -148,18 +148,18 @@ import Testing
         #expect(try await set(size: 6, if: first).status == 412)
         #expect(try await set(size: 6, if: written.header("ETag")).status == 204)
 
-        // The record reads otherwise, although it has the same values.
-        let before = try await tag()
-        let more = "{name: more, kind: string, sensitivity: public}"
-        try register.served.apply("{kind: dataset, code: rows, fields: [\(Register.fields), \(more)]}")
-        try register.served.apply(#"{kind: agreement, code: rows, fields: "*"}"#)
-        #expect(try await register.send("GET", "records/1", with: ["If-None-Match: \(before)"]).status == 200)
-
         let record = try json(register.kho("get", "rows", "1", "-o", "json").output)["record"]
         let version = try #require(record?["version"]?.int)
         #expect(record?["modifiedAt"] == nil)
         #expect(try register.kho("update", "rows", "1", "size=7", "--if", "version:\(version)").status == 0)
         #expect(try register.kho("update", "rows", "1", "size=8", "--if", "version:\(version)").status == 1)
+
+        // The record reads otherwise, although it has the same values.
+        let before = try await tag()
+        let more = "{name: more, kind: string, sensitivity: public}"
+        try register.served.apply("{kind: dataset, code: rows, fields: [\(Register.fields), \(more)]}")
+        try register.served.apply("{kind: agreement, code: rows, fields: [name, born, ward, size, poor, paid, note, more]}")
+        #expect(try await register.send("GET", "records/1", with: ["If-None-Match: \(before)"]).status == 200)
     }
 
     @Test func successorsKeepTheirLeadingZeros() throws {

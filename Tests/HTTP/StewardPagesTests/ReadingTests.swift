@@ -98,6 +98,8 @@ import Testing
             while let link = waiting.popLast() {
                 let page: ShownPage = try await person.get(link)
                 #expect([200, 203, 303].contains(page.status), "\(link)")
+                // A workbook's compressed bytes can spell anything.
+                if link.contains(".xlsx?") { continue }
                 let foreign: [String] = link.hasPrefix("/en/") ? [] : [" the ", " and ", " of "]
                 let text: String = page.text
                 #expect(
