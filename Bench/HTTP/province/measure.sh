@@ -1,18 +1,24 @@
 # The measure `province` of ../compare: loads both sides, checks them, and defines the function that measures.
 # shellcheck shell=bash
-: "${here:?}" "${citizens:?}" "${seconds:?}" "${psql:?}" "${port[*]:?}"
+: "${here:?}" "${citizens:?}" "${seconds:?}" "${psql:?}" "${port[*]:?}" "${nodes[*]:?}"
 
 citizens_url() { echo "http://127.0.0.1:${port[$1]}/v1/datasets/citizens"; }
 
+# The processor time that a side's HTTP server has used, in ticks of 10 ms.
+ticks() { awk '{ print $14 + $15 }' "/proc/${nodes[$1]}/stat"; }
+
 # province SIDE [SECONDS], beside 50 updates a second.
 province() {
-    local length=${2:-$seconds}
+    local length=${2:-$seconds} began
+    began=$(ticks "$1")
     shuf -r -i "0-$((citizens - 1))" -n $((50 * length)) | xargs printf "url = $(citizens_url "$1")/records/%012d\n" |
         curl -sSf --fail-early --rate 50/s -K - -X PATCH -H @all.header \
             --json "$(printf '{"fields":{"note":"%070d"}}' $RANDOM)" &
     wrk -t1 -c64 "-d${length}s" --timeout 30s -s "$here/province/requests.lua" "$(citizens_url "$1")" \
-        -- "$citizens" "${round:-0}" | figures "$1" province-
+        -- "$citizens" "${round:-0}" | figures "$1" province- | tee figures
     wait $!
+    awk -v ticks=$(($(ticks "$1") - began)) -v seconds="$length" \
+        '$1 == "province-rate" { print "province-processor", $2, ticks * 10000 / ($3 * seconds) }' figures
 }
 
 # Reads answers, and prints a line for each record: caller, case, end user, key and person.
