@@ -65,13 +65,13 @@ class LocalCluster:
     def addresses(self, service: str, names: list[str]) -> str:
         return ",".join(self.listen[name][service] for name in names)
 
-    def run(self, words: str, *more: str, text: str = "") -> str:
-        """Runs a command with `text` as its input, and returns its output."""
+    def run(self, words: str, *more: str, text: str = "", status: int = 0) -> str:
+        """Runs a command with `text` as its input, and returns its output if it ends with this status."""
         command = [*words.split(), *more]
         done = subprocess.run(
             command, input=text, cwd=self.folder, env=self.environment, capture_output=True, text=True
         )
-        if done.returncode != 0:
+        if done.returncode != status:
             raise Failure(f"{' '.join(command)} ended with status {done.returncode}:\n{done.stdout}{done.stderr}")
         return done.stdout
 

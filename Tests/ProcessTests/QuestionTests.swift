@@ -49,6 +49,9 @@ extension ProcessTests {
         #expect(lines["lines"]?.array?.filter { $0["stated"] == true }.map { $0["node"] } == ["n2", "n3"])
         let looks = try await office.succeed(search)
         #expect(looks.contains(#""event":"searched""#) && looks.contains("consumer/so/chu"), "\(looks)")
+        let table = try await office.succeed(["disclosure", "search", "--dataset", "ho", "--key", "H0"], as: "chu")
+        #expect(table.contains(": yes") && table.contains(": no"), "\(table)")
+        #expect(try office.kho("report", "readers", "--dataset", "hoo").errors.contains("no such dataset"))
         // Neither the steward of another agency nor a system of the owner may look.
         for caller in ["xa", "nap"] {
             #expect(try office.kho(search, as: caller).status == 77)
@@ -78,6 +81,14 @@ extension ProcessTests {
         #expect(try office.kho("apply", "--yes", "-f", file).status == 0)
         let loaded = try office.kho(mirror, as: "nap")
         #expect(loaded.status == 0, "\(loaded.errors)")
+
+        // A typing error, and a second merger without the pairs of the first, would each hide households.
+        for (pairs, code) in [(pairs.replacing("X005: X005", with: "X005: X55"), "X005, X104"), ("X001: X002", "X099")]
+        {
+            let wrong = try office.file("wrong.yaml", "{kind: codeList, code: xa, successors: {\(pairs)}}")
+            let result = try office.kho("apply", "--yes", "-f", wrong)
+            #expect(result.status != 0 && result.errors.contains("none of the list: \(code)"), "\(result.errors)")
+        }
 
         let groups = try JSONReader.document(
             Array(try office.kho("count", "ho", "--by", "xa", "-o", "json", as: "nap").output.utf8), file: "kho")

@@ -17,7 +17,7 @@ extension CatalogueDifference {
         for agreement in new.agreements(regroupedBy: after, since: old) where agreement.stands(at: time) {
             let isFollowed = agreement.actions.contains(.watch) && new.dataset(agreement.dataset)?.keepsChanges == true
             let detail =
-                "its condition counts a retired code as its successor" + (isFollowed ? "; copies begin anew" : "")
+                "successors change which records its condition selects" + (isFollowed ? "; copies begin anew" : "")
             lines.append(Line("~ agreement \(agreement.code)", .showsMore, detail: detail))
         }
     }

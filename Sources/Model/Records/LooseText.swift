@@ -10,6 +10,7 @@ package struct LooseText: Equatable, Sendable {
     private var tones: [Int] = []
 
     private static let toneMarks: [UInt32] = [0x300, 0x301, 0x303, 0x309, 0x323]
+    private static let apostrophes: [Unicode.Scalar] = ["\u{2018}", "\u{2019}", "\u{2BC}"]
 
     /// Costs some 30 ns for each character.
     package init(_ text: String) {
@@ -28,7 +29,8 @@ package struct LooseText: Equatable, Sendable {
                     isInRun = isVowel
                 }
                 // Eth looks like Vietnamese Đ in capitals, and keyboards confuse the two.
-                letters.append(scalar == "ð" ? "đ" : scalar)
+                // Word processors curl the apostrophe of names such as H'Hen.
+                letters.append(scalar == "ð" ? "đ" : Self.apostrophes.contains(scalar) ? "'" : scalar)
             }
         }
     }

@@ -8,7 +8,7 @@ import Testing
         ("Hoà", "Hòa"), ("Thuý", "Thúy"), ("khoẻ", "khỏe"), ("qúy", "quý"), ("gìa", "già"), ("Hưởng", "Hửơng"),
         ("NGUYỄN VĂN ĐỨC", "nguyễn văn đức"), ("  Lê \t Thị\u{A0}Hoa ", "Lê Thị Hoa"), ("LêThị", "Lê Thị"),
         ("Nguye\u{302}\u{303}n", "Nguyễn"), ("Vie\u{323}\u{302}t", "Việt"), ("Vie\u{302}\u{323}t", "Việt"),
-        ("\u{D0}ức", "Đức"), ("Lan\u{200B}", "Lan"), (" ", ""),
+        ("\u{D0}ức", "Đức"), ("Lan\u{200B}", "Lan"), (" ", ""), ("H’Hen Niê", "H'Hen Niê"),
     ])
     func theseAreEqual(_ one: String, _ other: String) { #expect(LooseText(one) == LooseText(other)) }
 

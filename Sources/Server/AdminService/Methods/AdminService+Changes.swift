@@ -95,6 +95,7 @@ extension AdminService {
         try await barrier(stack, for: caller)
         var plan = try plan(changes, isDryRun: isDryRun, after: request.held, caller, stack)
         try await ask(&plan, stack)
+        try await expectListedSuccessors(plan, stack)
         try findRisks(&plan, stack)
         var index: Int64?
         if !isDryRun {
@@ -261,12 +262,17 @@ extension AdminService {
         let difference = step.difference
         let questions = difference.removed.map { RecordQuestions.Question.hasValue($0) } + difference.newRules
         guard let dataset = step.dataset?.id, !questions.isEmpty else { return nil }
+        var unasked = RecordQuestions(dataset: dataset, questions)
+        unasked.writtenAfter = index
+        return try await answers(to: unasked, stack)
+    }
+
+    /// Reads the dataset through, so not on the pool that everybody shares.
+    func answers(to unasked: RecordQuestions, _ stack: any AdministeredStack) async throws(Failure) -> RecordQuestions {
         let store = stack.store
-        // Reads the dataset, so not on the pool that everybody shares.
         let asked = await Blocking.run { () -> Result<RecordQuestions, StoreError> in
             Result { () throws(StoreError) in
-                var asked = RecordQuestions(dataset: dataset, questions)
-                asked.writtenAfter = index
+                var asked = unasked
                 try asked.ask(store)
                 return asked
             }

@@ -95,7 +95,9 @@ struct LogInquiry: Sendable {
 
     /// Another agency's dataset is refused as one that does not exist.
     private func dataset(_ code: String, for asker: Asker) throws(StewardError) -> Dataset {
-        guard let dataset = catalogue.dataset(code: code), asker.acts(forOwnerOf: dataset) else { throw .denied }
+        guard let dataset = catalogue.dataset(code: code), asker.acts(forOwnerOf: dataset) else {
+            throw asker == .administrator ? .invalid("dataset", "no such dataset") : .denied
+        }
         return dataset
     }
 

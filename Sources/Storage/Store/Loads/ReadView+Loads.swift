@@ -130,7 +130,8 @@ extension ReadView {
         return nil
     }
 
-    private static func has(
+    /// Whether the dataset has a record with this key.
+    static func has(
         _ key: RawSpan, in dataset: DatasetID, _ transaction: borrowing ReadTransaction, _ databases: Databases
     )
         throws(StoreError) -> Bool

@@ -27,7 +27,7 @@ package struct DisclosurePages {
         self.format = format
         csv = CSVOutput(on: terminal, isForSpreadsheet: isForSpreadsheet)
         let always: [Table.Column] = [
-            .init("TIME", "time", .time), .init("NODE", "node"), .init("EVENT", "event"), .init("BY", "by"),
+            .init("TIME", "time", .time), .init("NODE", "node"), .init("EVENT", "what"), .init("BY", "by"),
             .init("DATASET", "dataset"), .init("RIGHT", "right"), .init("FIELD", "fields"),
             .init("RECORDS", "records", .count), .init("NOT FOUND", "keysNotFound", .count),
             .init("PURPOSE", "why"),
@@ -41,8 +41,9 @@ package struct DisclosurePages {
         if let purpose = why.string, row["stated"] == false {
             why = .string(Localization.current.text("(not stated) \(purpose)"))
         }
-        return .object(
-            (row.members ?? []) + [.init("by", .string(consumer(row["principal"]?.string ?? ""))), .init("why", why)])
+        let what = [row["event"], row["selection"]?["answer"]].compactMap { $0?.string }.joined(separator: ": ")
+        let by = consumer(row["principal"]?.string ?? "")
+        return .object((row.members ?? []) + [.init("by", .string(by)), .init("what", .string(what)), .init("why", why)])
     }
 
     /// Returns the text of these rows.
