@@ -101,7 +101,7 @@ extension ProcessTests {
         let copied = try office.kho(copy, as: "xa").output
         #expect(own.allSatisfy(copied.contains), "\(copied)")
         let plan = try office.kho("index", "explain", "ho", "--as", "xa-0/cua").output
-        #expect(plan.contains("(xa)"), "\(plan)")
+        #expect(plan.contains(#/\nxa +yes +4 /#), "one range for each of four codes: \(plan)")
 
         let nightly = try office.kho("import", "ho", "-f", office.folder + "/ho.csv", "--mirror", as: "nap")
         #expect(nightly.status == 0, "\(nightly.errors)")

@@ -123,7 +123,7 @@ public enum SchemaRule: UInt8, Sendable, CaseIterable {
         case .tooLong: "the value is longer than the field allows"
         case .notNFC: "the text is not in Unicode normalisation form C, or has characters newer than Unicode 15.0"
         case .outOfRange: "the value is outside its kind's range"
-        case .notInCodeList: "the value is not a current code of the field's code list"
+        case .notInCodeList: "the value is not a code of the field's code list"
         case .notStorable: "a withheld or masked value cannot be stored"
         }
     }

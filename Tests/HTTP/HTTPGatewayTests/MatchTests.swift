@@ -158,7 +158,8 @@ import Testing
         let before = try await tag()
         let more = "{name: more, kind: string, sensitivity: public}"
         try register.served.apply("{kind: dataset, code: rows, fields: [\(Register.fields), \(more)]}")
-        try register.served.apply("{kind: agreement, code: rows, fields: [name, born, ward, size, poor, paid, note, more]}")
+        try register.served.apply(
+            "{kind: agreement, code: rows, fields: [name, born, ward, size, poor, paid, note, more]}")
         #expect(try await register.send("GET", "records/1", with: ["If-None-Match: \(before)"]).status == 200)
     }
 

@@ -80,7 +80,7 @@ import Testing
         let cause = KhoError.node(WireError(.schemaViolation, operation: 0, field: FieldID(2), rule: .notInCodeList))
         let error = WritingOptions.told(cause, "record k", dataset)
         #expect(error.headline == "record k: a value breaks a rule of the dataset's schema")
-        #expect(error.details == ["capital: the value is not a current code of the field's code list"])
+        #expect(error.details == ["capital: the value is not a code of the field's code list"])
     }
 
     @Test func timeSpans() {

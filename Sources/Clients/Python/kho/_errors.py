@@ -130,7 +130,7 @@ _RULES: Final = {
     6: "the value is longer than the field allows",
     7: "the text is not in Unicode normalisation form C, or has characters newer than Unicode 15.0",
     8: "the value is outside its kind's range",
-    9: "the value is not a current code of the field's code list",
+    9: "the value is not a code of the field's code list",
     11: "a withheld or masked value cannot be stored",
 }
 _BAD_FRAME, BAD_CHECKSUM, FRAME_TOO_LARGE, UNSUPPORTED_VERSION = 1001, 1002, 1003, 1004

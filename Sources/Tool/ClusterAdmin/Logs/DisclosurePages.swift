@@ -43,7 +43,8 @@ package struct DisclosurePages {
         }
         let what = [row["event"], row["selection"]?["answer"]].compactMap { $0?.string }.joined(separator: ": ")
         let by = consumer(row["principal"]?.string ?? "")
-        return .object((row.members ?? []) + [.init("by", .string(by)), .init("what", .string(what)), .init("why", why)])
+        return .object(
+            (row.members ?? []) + [.init("by", .string(by)), .init("what", .string(what)), .init("why", why)])
     }
 
     /// Returns the text of these rows.

@@ -50,7 +50,7 @@ internal sealed partial record ErrorBody(
         6 => "the value is longer than the field allows",
         7 => "the text has characters newer than Unicode 15.0",
         8 => "the value is outside its kind's range",
-        9 => "the value is not a current code of the field's code list",
+        9 => "the value is not a code of the field's code list",
         11 => "a withheld or masked value cannot be stored",
         _ => $"rule {Rule}",
     };

@@ -77,7 +77,7 @@ final class NodeError implements Serializable {
             case 6 -> "the value is longer than the field allows";
             case 7 -> "the text has characters newer than Unicode 15.0";
             case 8 -> "the value is outside its kind's range";
-            case 9 -> "the value is not a current code of the field's code list";
+            case 9 -> "the value is not a code of the field's code list";
             case 11 -> "a withheld or masked value cannot be stored";
             default -> "rule " + rule;
         };
