@@ -18,7 +18,7 @@ import Glibc
     /// That of the present run, which ends its checks too.
     private(set) var interruption: Interruption = Interruption()
 
-    /// Batches of a load that may be refused and sent again, as when a leader was not in time for its followers.
+    /// Batches in a row that may be refused and sent again, as when a leader was not in time for its followers.
     private static let repeats = 10_000
     /// Records that are read to verify a load, and after a run to check it.
     static let samples = 1_000

@@ -23,7 +23,7 @@ package struct LoadJob: Sendable {
     package var survivesFaults = false
     /// Records below this number were loaded: one of them that is not found is missing.
     package var loadedRecords: UInt64 = 0
-    /// Failed operations that are sent again after a moment, as a client does, by each thread.
+    /// Failed operations that are sent again after a moment, as a client does, by each thread between two answers.
     package var repeats = 0
     package var control = LoadControl()
 

@@ -28,7 +28,7 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
     /// Where bytes are read to, of all its connections in turn.
     private(set) var room: UnsafeMutableRawBufferPointer
     /// Failed operations that are still sent again: of loads whose every operation must be done.
-    private var repeatsLeft: Int
+    @exclusivity(unchecked) private var repeatsLeft: Int
     @exclusivity(unchecked) private var source: OperationSource
     /// All connections, with a socket or without.
     @exclusivity(unchecked) private var byToken: [LoadConnection<P>] = []
@@ -317,6 +317,8 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
     ) {
         underWay -= 1
         report.answered += 1
+        // A slow target throttles often. It has failed only if it answers nothing in between.
+        if repeatsLeft > 0 { repeatsLeft = job.repeats }
         if answer.outcome == .failed || now - min(dueAt, now) > limit { report.slow += 1 }
         tally.record(answer, operation, sentAt: sentAt, dueAt: dueAt, now, bytes, failure)
     }
