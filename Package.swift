@@ -300,19 +300,19 @@ let tools: [Target] = [
 
     // Clusters of real processes under faults, and the checks of what their clients were told.
     program(
-        "Cluster/Runner", named: "kho-scenario",
+        "Tests/Cluster/Runner", named: "kho-scenario",
         uses: ["Console", "KhoClient", "Configuration", "JSON", "Core", "Scenarios", "Harness", arguments],
         settings: unoptimized),
-    program("Cluster/CheckTool", named: "kho-check", uses: ["Checks"]),
+    program("Tests/Cluster/CheckTool", named: "kho-check", uses: ["Checks"]),
     module(
-        "Cluster/Scenarios",
+        "Tests/Cluster/Scenarios",
         uses: [
             "Console", "AdminClient", "AdminWire", "KhoClient", "Records", "Configuration", "Cryptography", "JSON",
             "Core", "BenchLoad", "Faults", "Harness",
         ], exclude: ["Files"], settings: unoptimizedInTests),
-    module("Cluster/Faults", uses: ["Core", "Harness"], exclude: ["Preload"], settings: unoptimizedInTests),
-    module("Cluster/Checks", uses: ["Core"]),
-    module("Cluster/Harness", uses: ["LocalCluster"], settings: unoptimized),
+    module("Tests/Cluster/Faults", uses: ["Core", "Harness"], exclude: ["Preload"], settings: unoptimizedInTests),
+    module("Tests/Cluster/Checks", uses: ["Core"]),
+    module("Tests/Cluster/Harness", uses: ["LocalCluster"], settings: unoptimized),
 
     // The simulator, the exhaustive search and the crash rig.
     program("Tests/Simulator/kho-sim", uses: ["Core", "Simulation"]),

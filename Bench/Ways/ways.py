@@ -11,8 +11,8 @@ from pathlib import Path
 from typing import Protocol
 
 import calls
-from local_cluster import Failure, LocalCluster
-from local_postgres import PROGRAMS
+from rig.local_cluster import Failure, LocalCluster
+from rig.local_postgres import PROGRAMS
 from parcels import Feature
 
 SHEETS = itertools.count(3_000_000_000)

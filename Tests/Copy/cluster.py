@@ -11,7 +11,7 @@ import time
 from collections.abc import Callable
 
 from kho import Client
-from local_cluster import Failure, LocalCluster
+from rig.local_cluster import Failure, LocalCluster
 
 
 def folder() -> pathlib.Path:

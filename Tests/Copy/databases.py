@@ -8,7 +8,7 @@ import json
 import sqlite3
 
 from cluster import folder
-from local_postgres import LocalPostgres
+from rig.local_postgres import LocalPostgres
 
 
 class Reader:

@@ -61,9 +61,9 @@ struct LongCommand {
     private static let runner: String = "khoPackageTests.xctest --testing-library swift-testing"
 
     private static let verifying: [LongCommand] = [
-        .read("Cluster/verify", since: release),
-        .read("Cluster/verify --only search", since: release),
-        .read("Cluster/verify --long", since: "takes days"),
+        .read("Tests/verify", since: release),
+        .read("Tests/verify --only search", since: release),
+        .read("Tests/verify --long", since: "takes days"),
         .shortened(
             #"Tests/Delays/run '^ReplicaTests\.' 5 200"#, to: "Tests/Delays/run LaneThreadTests 2 200",
             since: "a round of these tests takes minutes"),

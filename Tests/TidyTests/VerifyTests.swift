@@ -2,7 +2,7 @@ import Foundation
 import TestTraits
 import Testing
 
-/// `Cluster/verify` counts what it has run, and goes on where it stopped. Its programs are scripts here, which say what the true ones say.
+/// `Tests/verify` counts what it has run, and goes on where it stopped. Its programs are scripts here, which say what the true ones say.
 @Suite struct VerifyTests {
     /// A folder that goes with the test.
     final class Folder {
@@ -68,7 +68,7 @@ import Testing
     }
 
     func table(_ ledger: Folder, _ source: String) throws -> (status: Int32, text: String) {
-        try run(["Cluster/verify", "--table", "--ledger", ledger.path, "--source", source], in: Checkout.shared.root.path)
+        try run(["Tests/verify", "--table", "--ledger", ledger.path, "--source", source], in: Checkout.shared.root.path)
     }
 
     @Test(.slow) func whatStandsTwiceCountsOnceAndOtherSourcesApart() throws {
@@ -107,7 +107,7 @@ import Testing
     /// A checkout of its own with this script and programs that note what they were asked for.
     func checkout() throws -> Folder {
         let folder = try Folder()
-        try folder.write("Cluster/verify", try Checkout.shared.text("Cluster/verify"), isProgram: true)
+        try folder.write("Tests/verify", try Checkout.shared.text("Tests/verify"), isProgram: true)
         try folder.write("Cluster/install-packages", "#!/bin/sh\n", isProgram: true)
         try folder.write("Cluster/build", "#!/bin/sh\n", isProgram: true)
         try folder.write("bin/swift", "#!/bin/sh\n", isProgram: true)
@@ -149,31 +149,31 @@ import Testing
 
     @Test(.slow) func theLongFormGoesOnWhereItStopped() throws {
         let folder = try checkout()
-        let first = try run(["Cluster/verify", "--long", "--only", "search"], in: folder.path)
+        let first = try run(["Tests/verify", "--long", "--only", "search"], in: folder.path)
         #expect(first.status == 0, "\(first.text)")
         #expect(asked(folder, "--depth").count == 8)
-        #expect(try run(["Cluster/verify", "--long", "--only", "search"], in: folder.path).text.contains("8  800 states"))
+        #expect(try run(["Tests/verify", "--long", "--only", "search"], in: folder.path).text.contains("8  800 states"))
         #expect(asked(folder, "--depth").count == 8)
 
         // A share of the short form looks at fewer images of each point, and does not count for this goal.
-        try run(["Cluster/verify", "--only", "crash"], in: folder.path)
-        for _ in 0..<2 { try run(["Cluster/verify", "--long", "--only", "crash"], in: folder.path) }
+        try run(["Tests/verify", "--only", "crash"], in: folder.path)
+        for _ in 0..<2 { try run(["Tests/verify", "--long", "--only", "crash"], in: folder.path) }
         #expect(asked(folder, "--seed") == ["1", "2", "3", "4"])
         #expect(asked(folder, "--cuts") == ["1", "4", "4", "4"])
     }
 
     @Test func aCrashRigThatMetNoUnfinishedIndexIsAFinding() throws {
         let folder = try checkout()
-        let whole = try run(["Cluster/verify", "--only", "crash"], in: folder.path)
+        let whole = try run(["Tests/verify", "--only", "crash"], in: folder.path)
         #expect(whole.status == 0 && whole.text.contains("  unfinishedIndexes 4, withChanges 3, withMarks 2, confirmedLines 10, atNewestLevel 5, rewritten 1, archives 6\n"), "\(whole.text)")
-        #expect(try run(["Cluster/verify", "--only", "crash"], in: folder.path, ["UNFINISHED": "0"]).status == 2)
+        #expect(try run(["Tests/verify", "--only", "crash"], in: folder.path, ["UNFINISHED": "0"]).status == 2)
     }
 
     @Test func whatIsBuiltIsNotBuiltAgainAndACommittedLedgerGoesOn() throws {
         let folder = try checkout()
         try folder.write("Cluster/build", "#!/bin/sh\nexit 1\n", isProgram: true)
         for _ in 0..<2 {
-            let ran = try run(["Cluster/verify", "--long", "--only", "crash", "--built", "--ledger", "Cluster/Results/one"], in: folder.path)
+            let ran = try run(["Tests/verify", "--long", "--only", "crash", "--built", "--ledger", "Cluster/Results/one"], in: folder.path)
             #expect(ran.status == 0 && asked(folder, "--seed") == ["1", "2", "3"], "\(ran.text)")
             try folder.write("README.md", UUID().uuidString)
             try commit(folder)
@@ -182,11 +182,11 @@ import Testing
 
     @Test(.slow) func theLongFormSimulatesEachFeatureAndDemandsIt() throws {
         let folder = try checkout()
-        let source = try #require(try run(["Cluster/verify", "--table"], in: folder.path).text.firstMatch(of: /source (\S+)/)).1
+        let source = try #require(try run(["Tests/verify", "--table"], in: folder.path).text.firstMatch(of: /source (\S+)/)).1
         let groups = sim(first: 1, jobs: 2, source: String(source), seeds: 97_000).replacing("--jobs", with: "--groups --jobs")
         try folder.write(".build-release/verify/sim.jsonl", groups)
         // Consumers have done their part, and the other features nothing.
-        let ran = try run(["Cluster/verify", "--long", "--only", "sim"], in: folder.path, ["COUNTED": "wholeCopies 1, changedRecords 1, removedKeys 1, gaps 1"])
+        let ran = try run(["Tests/verify", "--long", "--only", "sim"], in: folder.path, ["COUNTED": "wholeCopies 1, changedRecords 1, removedKeys 1, gaps 1"])
         let row = rows("sim", ran.text)[0]
         #expect(ran.status == 2 && row.hasPrefix("sim 9 100200 seeds") && row.hasSuffix("5 found something"), "\(ran.text)")
         #expect(row.contains("400 seeds with stewards, 200 with consumers, 97000 with groups"), "\(ran.text)")
@@ -195,10 +195,10 @@ import Testing
     }
 
     @Test func theYearNeedsTheLastReleaseAndRunsOnce() throws {
-        let folder = try checkout(), command: [String] = ["Cluster/verify", "--long", "--only", "year"]
+        let folder = try checkout(), command: [String] = ["Tests/verify", "--long", "--only", "year"]
         let lacking = try run(command, in: folder.path)
         #expect(lacking.status == 1 && lacking.text.contains("the history lacks commit edef6791"), "\(lacking.text)")
-        try folder.write("Cluster/Scenarios/Files/year.toml", "")
+        try folder.write("Tests/Cluster/Scenarios/Files/year.toml", "")
         for tool in ["id", "curl"] { try folder.write("bin/" + tool, "#!/bin/sh\necho 0\n", isProgram: true) }
         for _ in 0..<2 {
             let ran = try run(command + ["--release", "old"], in: folder.path)
@@ -210,7 +210,7 @@ import Testing
     @Test(.slow) func machinesHaveSeedsOfTheirOwn() throws {
         let folder = try checkout()
         for machine in ["0", "3"] {
-            let ran = try run(["Cluster/verify", "--only", "sim", "--machine", machine, "--ledger", ".build-release/of-\(machine)"], in: folder.path)
+            let ran = try run(["Tests/verify", "--only", "sim", "--machine", machine, "--ledger", ".build-release/of-\(machine)"], in: folder.path)
             #expect(ran.status == 0, "\(ran.text)")
         }
         #expect(asked(folder, "--first") == ["1", "1001", "3000001", "3001001"])
@@ -218,7 +218,7 @@ import Testing
 
     @Test(.slow) func fewerSeedsThanWereAskedForAreAFinding() throws {
         let folder = try checkout()
-        let ran = try run(["Cluster/verify", "--only", "sim"], in: folder.path, ["LACKING": "1"])
+        let ran = try run(["Tests/verify", "--only", "sim"], in: folder.path, ["LACKING": "1"])
         #expect(ran.status == 2, "\(ran.text)")
         #expect(rows("sim", ran.text)[0].hasPrefix("sim 3 2997 seeds") && rows("sim", ran.text)[0].hasSuffix("3 found something"), "\(ran.text)")
         // No seed twice for that.
@@ -228,7 +228,7 @@ import Testing
     @Test func documentsKeepTheSharesAndProgramsDoNot() throws {
         let folder = try checkout()
         func source() throws -> String {
-            let text = try run(["Cluster/verify", "--table"], in: folder.path).text
+            let text = try run(["Tests/verify", "--table"], in: folder.path).text
             return text.firstMatch(of: /source (\S+)/).map { String($0.1) } ?? ""
         }
         let first = try source()

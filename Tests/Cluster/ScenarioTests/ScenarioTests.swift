@@ -6,7 +6,7 @@ import Scenarios
 import TestSeed
 import Testing
 
-/// Short forms of eight scenarios with real processes. `Cluster/verify` runs the long forms, and the year.
+/// Short forms of eight scenarios with real processes. `Tests/verify` runs the long forms, and the year.
 @Suite(.serialized) struct ScenarioTests {
     @Test func killedLeadersLoseNothing() async throws { try await hold("short-kills") }
     @Test func partitionsLoseNothing() async throws { try await hold("short-partitions") }
@@ -41,7 +41,7 @@ import Testing
     }
 
     private func hold(_ name: String) async throws {
-        let file = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../Cluster/Scenarios/Files/\(name).toml").standardizedFileURL.path
+        let file = URL(fileURLWithPath: #filePath).appendingPathComponent("../../Scenarios/Files/\(name).toml").standardizedFileURL.path
         var scenario = try Scenario.load(file)
         // Tests claim no times: a machine may be slow. The program does claim it.
         scenario.bounds.leaderWithinMilliseconds = 600_000

@@ -10,7 +10,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from local_cluster import PORTS, Failure
+from rig.local_cluster import PORTS, Failure
 
 
 class LocalEtcd:

@@ -8,7 +8,7 @@ import time
 from collections.abc import Iterator
 from pathlib import Path
 
-from local_cluster import PORTS, ROOT, Failure
+from rig.local_cluster import PORTS, ROOT, Failure
 
 
 class FarStore:

@@ -1,4 +1,4 @@
-/// A line of a history file. Cluster/Checks/README.md describes the format.
+/// A line of a history file. Tests/Cluster/Checks/README.md describes the format.
 package enum HistoryEvent: Equatable, Sendable {
     /// The first line: who wrote it, for people.
     case header(String)

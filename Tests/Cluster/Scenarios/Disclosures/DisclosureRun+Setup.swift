@@ -5,7 +5,7 @@ import JSON
 
 extension DisclosureRun {
     /// The checkout, which has the programs of the Java, Python and HTTP clients.
-    private static let checkout = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(4)
+    private static let checkout = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(5)
         .joined(separator: "/")
 
     /// Forms the cluster, loads the records, and starts `kho-http` and the clients.

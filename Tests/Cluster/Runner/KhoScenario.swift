@@ -13,9 +13,9 @@ import Scenarios
 @main struct KhoScenario: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "kho-scenario", abstract: "Runs scenarios: real nodes, clients, faults, and a verdict.",
-        discussion: "kho and khod must stand beside this program. A name alone means the file Cluster/Scenarios/Files/NAME.toml.")
+        discussion: "kho and khod must stand beside this program. A name alone means the file Tests/Cluster/Scenarios/Files/NAME.toml.")
 
-    @Argument(help: "Scenario files, or names of those in Cluster/Scenarios/Files.") var files: [String]
+    @Argument(help: "Scenario files, or names of those in Tests/Cluster/Scenarios/Files.") var files: [String]
     @Option(help: "Seconds of load instead of what the file says.") var seconds: Int?
     @Option(help: "Records to load and index instead of what the file's [index] says.") var records: Int?
     @Option(help: "The seed of the first file; each next file has the next number. By chance if not given.") var seed: UInt64?
@@ -94,7 +94,7 @@ import Scenarios
 
     private static func path(_ file: String) -> String {
         if file.contains("/") || file.hasSuffix(".toml") { return file }
-        return "Cluster/Scenarios/Files/\(file).toml"
+        return "Tests/Cluster/Scenarios/Files/\(file).toml"
     }
 
     private static func newFolder() throws -> String {

@@ -20,8 +20,8 @@ from collections.abc import Iterator
 from concurrent.futures import Future, ThreadPoolExecutor
 from pathlib import Path
 
-from local_cluster import ROOT, WAIT_SECONDS_MAX, Failure
-from local_postgres import PROGRAMS, LocalPostgres
+from rig.local_cluster import ROOT, WAIT_SECONDS_MAX, Failure
+from rig.local_postgres import PROGRAMS, LocalPostgres
 
 WRITES_PER_SECOND, CONNECT_SECONDS = 10, 3
 NICE = ["nice", "-n", "-10"]

@@ -12,7 +12,7 @@ from collections.abc import Iterator
 from pathlib import Path
 from typing import Any
 
-from local_cluster import ROOT, WAIT_SECONDS_MAX, Failure, LocalCluster
+from rig.local_cluster import ROOT, WAIT_SECONDS_MAX, Failure, LocalCluster
 
 NODES = {"n1": "storage", "q1": "query"}
 SHAPES = ("64x1", "16x16")

@@ -2,7 +2,7 @@ import Core
 import Glibc
 import Harness
 
-/// The clients' notes in a file, line by line while they happen, in the format that `kho-check` judges (Cluster/Checks/README.md). What a
+/// The clients' notes in a file, line by line while they happen, in the format that `kho-check` judges (Tests/Cluster/Checks/README.md). What a
 /// runner that was killed had noted is there. Not shared between threads.
 final class HistoryFile {
     let path: String

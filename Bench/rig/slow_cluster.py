@@ -9,7 +9,7 @@ import threading
 import time
 from pathlib import Path
 
-from local_cluster import PORTS, ROOT, LocalCluster
+from rig.local_cluster import PORTS, ROOT, LocalCluster
 
 FOREVER = 10**9
 Link = tuple[str, str]
@@ -69,7 +69,7 @@ class SlowCluster(LocalCluster):
         for name, port in self.relay.peers.items():
             self.tables[name] = f'[advertise]\npeer = "{name}.kho.test:{port}"'
         self.healed = threading.Event()
-        self.run("clang -shared -fPIC -O1 -o slow.so", str(ROOT / "Cluster/Faults/Preload/slow.c"))
+        self.run("clang -shared -fPIC -O1 -o slow.so", str(ROOT / "Tests/Cluster/Faults/Preload/slow.c"))
 
     def start(self, name: str, *within: str) -> None:
         pairs = [f",{self.relay.peers[to]}={port}" for (source, to), port in self.relay.ports.items() if source == name]

@@ -5,7 +5,7 @@ import shutil
 import subprocess
 from pathlib import Path
 
-from local_cluster import PORTS, Failure
+from rig.local_cluster import PORTS, Failure
 
 PROGRAMS = Path(os.environ.get("KHO_POSTGRES", "/usr/lib/postgresql/15/bin")).resolve()
 
