@@ -57,7 +57,7 @@ let product: [Target] = [
             "Console", "OpenAPI", "Databases",
             "Imports", "Inference", "Reports", "Localization", "Tabular", "NodeFiles", "Replay", "Archive", "Backup",
             "Disclosures", "Store", "AdminClient", "AdminWire", "KhoClient", "Wire", "Tokens", "Catalogue", "Records",
-            "Configuration", "Cryptography", "JSON", "Core", arguments,
+            "Configuration", "Cryptography", "JSON", "Threads", "Core", arguments,
         ], settings: unoptimized),
     module(
         "Sources/Tool/Demo",
@@ -392,7 +392,7 @@ let testTargets: [Target] = [
             "kho", "Inquiries", "Transfer", "Recovery", "ClusterAdmin", "Authority", "Console", "Imports", "Inference",
             "Localization", "NodeFiles", "Replay", "Archive", "Backup", "Disclosures", "Store", "AdminClient",
             "AdminWire", "KhoClient", "Catalogue", "Records", "Volumes", "Cryptography", "JSON", "Threads", "Core",
-            "TestArchive", arguments,
+            "TestArchive", "SimulatedDisk", "TestSeed", arguments,
         ]),
     tests(
         "Tests/Tool/ConsoleTests",

@@ -11,9 +11,9 @@ from pathlib import Path
 from typing import Protocol
 
 import calls
+from parcels import Feature
 from rig.local_cluster import Failure, LocalCluster
 from rig.local_postgres import PROGRAMS
-from parcels import Feature
 
 SHEETS = itertools.count(3_000_000_000)
 

@@ -62,9 +62,10 @@ class FarStore:
             raise Failure(f"rclone {' '.join(words)} ended with status {done.returncode}:\n{done.stderr}")
 
     @contextlib.contextmanager
-    def transport(self, site: Path) -> Iterator[int]:
+    def transport(self, site: Path, programs: Path) -> Iterator[int]:
         """Sends `site/archive` as the unit kho-archive does. Yields the number of the transport's process group."""
         settings = {"KHO_ARCHIVE_FOLDER": str(site / "archive"), "KHO_ARCHIVE_TO": f"far:kho/{site.name}"}
+        settings["PATH"] = f"{programs}:{self.environment['PATH']}"
         command = [str(ROOT / "Cluster/Packages/kho-archive"), "send"]
         with open(site / "transport.log", "ab") as log:
             sender = subprocess.Popen(command, env=self.environment | settings, stderr=log, process_group=0)

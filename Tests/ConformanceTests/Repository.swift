@@ -152,7 +152,8 @@ struct ConformanceFailure: Error, CustomStringConvertible {
     /// - Parameter byName: with the host names of `resolver`, and the caller `stranger`.
     func settings(byName: Bool) throws -> String {
         let addresses = cluster.queryNodes.map(\.clientAddress)
-        let names = ["silent", "slow"].map { addresses[0].replacing("127.0.0.1", with: $0 + ".kho.test") }
+        // The node's certificate has its name without the final dot.
+        let names = ["silent.kho.test", "slow.kho.test."].map { addresses[0].replacing("127.0.0.1", with: $0) }
         let callers = DemoCatalogue.parties.map { party -> Document.Member in
             let files = cluster.certificates + "/" + party.identity
             return .init(party.system, ["certificate": .string(files + ".crt"), "key": .string(files + ".key")])

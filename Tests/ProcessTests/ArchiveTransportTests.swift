@@ -7,6 +7,8 @@ import Testing
 extension ProcessTests {
     private static let transport: String = "\(#filePath)".replacing(
         /Tests\/ProcessTests\/.*/, with: "Cluster/Packages/kho-archive")
+    /// The script runs `kho`.
+    static let searchPath: String = ((try? BuiltPrograms.folder) ?? "") + ":/usr/bin:/bin"
     private static let residents: String = """
         kind: agency\ncode: so\nname: Sở Một\n---\nkind: principal\nagency: so\ncode: app\n---
         kind: dataset\ncode: dan\nname: Dân cư\nowner: so\nclass: sharedOnRequest
@@ -121,9 +123,9 @@ extension ProcessTests {
         let folder: TemporaryFolder = try TemporaryFolder(prefix: "kho-bucket")
         defer { folder.remove() }
         let (near, far): (String, String) = (folder.path + "/near", folder.path + "/far")
-        try FileAccess.makeFolders(near + "/outbox")
+        for path in [near + "/outbox", far] { try FileAccess.makeFolders(path) }
         let environment: [String: String] = [
-            "KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": ":local:" + far, "PATH": "/usr/bin:/bin",
+            "KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": ":local:" + far, "PATH": Self.searchPath,
         ]
         for name in ["n1-1.kho", "n1-22.kho"] {
             try Files.write(name, to: near + "/outbox/" + name)
@@ -145,7 +147,7 @@ extension ProcessTests {
             Self.transport, ["send", "--once"],
             environment: [
                 "KHO_ARCHIVE_FOLDER": folder.path + "/near", "KHO_ARCHIVE_TO": folder.path + "/far",
-                "PATH": "/usr/bin:/bin",
+                "PATH": Self.searchPath,
             ])
         #expect(sent.status == 0, "\(sent.errors)")
         #expect(Files.names(in: outbox).isEmpty)
@@ -161,7 +163,7 @@ extension ProcessTests {
         for path in [near + day, far + day] { try FileAccess.makeFolders(path) }
         let names = (1...5).map { "\($0)-\($0).piece" }
         for name in names { try Files.write(name, to: "\(far)\(day)/\(name)") }
-        let settings = ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": far, "PATH": "/usr/bin:/bin"]
+        let settings = ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": far, "PATH": Self.searchPath]
         #expect(try ChildProcess.run(Self.transport, ["send", "--once"], environment: settings).status == 0)
         #expect(Files.names(in: near + "/fetched" + day).sorted() == Array(names.suffix(3)))
     }
@@ -172,7 +174,7 @@ extension ProcessTests {
         defer { folder.remove() }
         let (far, copy) = (folder.path + "/far", folder.path + "/copy")
         func fetch(to path: String) throws -> Int32 {
-            let settings = ["KHO_ARCHIVE_TO": ":local:" + far, "PATH": "/usr/bin:/bin"]
+            let settings = ["KHO_ARCHIVE_TO": ":local:" + far, "PATH": Self.searchPath]
             return try ChildProcess.run(Self.transport, ["fetch", path], environment: settings).status
         }
         for path in [far + "/ends", far + "/pieces"] { try FileAccess.makeFolders(path) }
@@ -197,13 +199,43 @@ extension ProcessTests {
         let names = days.map { $0 + "/1.piece" } + ["n1-old.kho", "n1-kept.kho"]
         for path in names.map({ far + "/" + $0 }) + [near + "/n1-kept.kho"] { try Files.write("x", to: path) }
         func fill(without skipped: [String]) throws -> [Bool] {
-            let settings = ["KHO_ARCHIVE_TO": ":local:" + far, "KHO_ARCHIVE_FOLDER": near, "PATH": "/usr/bin:/bin"]
+            let settings = ["KHO_ARCHIVE_TO": ":local:" + far, "KHO_ARCHIVE_FOLDER": near, "PATH": Self.searchPath]
             let result = try ChildProcess.run(Self.transport, ["fill", copy] + skipped, environment: settings)
             #expect(result.status == 0, "\(result.errors)")
             return names.map { Files.exists(copy + "/" + $0) }
         }
         #expect(try fill(without: Array(days.prefix(2))) == [false, false, true, true, false, true])
         #expect(try fill(without: []) == [true, true, true, true, false, true])
+    }
+
+    /// rclone reads a file whose HEAD request fails as empty, and ends with 0. A stand-in does that for each file.
+    @Test(.enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"))
+    func aListedFileThatReadsAsEmptyStopsTheTransport() throws {
+        let folder = try TemporaryFolder(prefix: "kho-head")
+        defer { folder.remove() }
+        let (near, far, day) = (folder.path + "/near", folder.path + "/far", "/pieces/c/n1/2026-12-28")
+        for path in [near + day, near + "/outbox" + day, far + day] { try FileAccess.makeFolders(path) }
+        try Files.write("lost", to: far + day + "/1-2.piece")
+        try Files.write("new", to: near + "/outbox" + day + "/1-3.piece")
+        let mute = "#!/bin/sh\n[ $1 = cat ] || exec /usr/bin/rclone \"$@\"\n"
+        try FileAccess.create(folder.path + "/rclone", Array(mute.utf8), mode: 0o755)
+        let settings = ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": far, "PATH": folder.path + ":" + Self.searchPath]
+        let sent = try ChildProcess.run(Self.transport, ["send", "--once"], environment: settings)
+        #expect(sent.status == 69 && sent.errors.contains("1-2.piece"), "\(sent.errors)")
+        #expect(Files.names(in: far + day) == ["1-2.piece"])
+    }
+
+    @Test(.enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"))
+    func aMissingBucketIsNoEmptyOne() throws {
+        let folder = try TemporaryFolder(prefix: "kho-list")
+        defer { folder.remove() }
+        // A parent that ignores SIGCHLD must not take rclone's status away.
+        let words = ["--ignore-signal=CHLD", try BuiltPrograms.folder + "/kho", "archive", "stored"]
+        let missing = try ChildProcess.run("/usr/bin/env", words + [":local:\(folder.path)/far"])
+        #expect(missing.status == 69 && missing.errors.contains("directory not found"), "\(missing.errors)")
+        try FileAccess.makeFolders(folder.path + "/far/pieces")
+        let settings = ["KHO_ARCHIVE_TO": ":local:\(folder.path)/far", "PATH": Self.searchPath]
+        #expect(try ChildProcess.run(Self.transport, ["list"], environment: settings).output == "pieces/\n")
     }
 
     /// A stand-in for rclone notes its arguments.
@@ -223,7 +255,8 @@ extension ProcessTests {
         let sender: ChildProcess = try .init(
             Self.transport, ["send"],
             environment: ["KHO_ARCHIVE_FOLDER": folder.path, "KHO_ARCHIVE_TO": "far:kho"]
-                .merging(["PATH": folder.path + ":/usr/bin:/bin"]) { $1 }, output: log + ".out", errors: log + ".out")
+                .merging(["PATH": folder.path + ":" + Self.searchPath]) { $1 }, output: log + ".out",
+            errors: log + ".out")
         defer {
             sender.signal(SIGTERM)
             _ = sender.wait(atMostMilliseconds: 10_000)
@@ -242,16 +275,18 @@ extension ProcessTests {
     func aFileThatAFolderCannotSyncStaysInTheOutbox() throws {
         let folder = try TemporaryFolder(prefix: "kho-sync")
         defer { folder.remove() }
-        let (outbox, far) = (folder.path + "/near/outbox/pieces", folder.path + "/far")
+        let day = "/pieces/c/n1/2026-12-28"
+        let (outbox, far) = (folder.path + "/near/outbox" + day, folder.path + "/far")
         for path in [outbox, far] { try FileAccess.makeFolders(path) }
         try Files.write("whole", to: outbox + "/1-2.piece")
-        try FileAccess.create(folder.path + "/sync", Array("#!/bin/sh\necho \"$*\"; exit 1\n".utf8), mode: 0o755)
+        try FileAccess.create(folder.path + "/sync", Array("#!/bin/sh\necho \"$*\" >&2; exit 1\n".utf8), mode: 0o755)
         var environment = ["KHO_ARCHIVE_FOLDER": folder.path + "/near", "KHO_ARCHIVE_TO": far]
-        environment["PATH"] = folder.path + ":/usr/bin:/bin"
+        environment["PATH"] = folder.path + ":" + Self.searchPath
         let failed = try ChildProcess.run(Self.transport, ["send", "--once"], environment: environment)
-        #expect(failed.output.hasPrefix("\(far)/pieces/1-2.piece \(far)/pieces \(far)\n"))
+        #expect(failed.errors.contains("\(far)\(day)/1-2.piece \(far)\(day) \(far)/pieces/c/n1 "), "\(failed.errors)")
+        #expect(failed.errors.contains(" \(far)/pieces \(far)\n"))
         #expect(Files.names(in: outbox) == ["1-2.piece"])
-        environment["PATH"] = "/usr/bin:/bin"
+        environment["PATH"] = Self.searchPath
         #expect(try ChildProcess.run(Self.transport, ["send", "--once"], environment: environment).status == 0)
         #expect(Files.names(in: outbox).isEmpty)
     }
@@ -268,7 +303,7 @@ extension ProcessTests {
         try Files.write(before, to: far + "/n1-1.kho")
         let sent: CommandResult = try ChildProcess.run(
             Self.transport, ["send", "--once"],
-            environment: ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": far, "PATH": "/usr/bin:/bin"])
+            environment: ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": far, "PATH": Self.searchPath])
         #expect(try Files.text(far + "/n1-1.kho") == after)
         #expect((sent.status == 0) == (after == "whole"))
         #expect(Files.names(in: near + "/outbox").isEmpty == (after == "whole"))
@@ -290,8 +325,8 @@ extension ProcessTests {
         let sender: ChildProcess = try .init(
             Self.transport, words,
             environment: ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": far, "RCLONE_BWLIMIT": "1k"]
-                .merging(["RCLONE_DISABLE": "move,copy", "PATH": "/usr/bin:/bin"]) { $1 },
-            descriptors: [(ends[1], STDERR_FILENO)])
+                .merging(["RCLONE_DISABLE": "move,copy", "PATH": Self.searchPath]) { $1 },
+            descriptors: [(ends[1], 3)])
         close(ends[1])
         defer {
             kill(-sender.pid, SIGKILL)

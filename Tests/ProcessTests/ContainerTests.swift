@@ -19,6 +19,42 @@ extension ProcessTests {
         #expect(process.wait() == 0, "\((try? Files.text(log)) ?? "")")
     }
 
+    @Test(.enabled(if: Mounting.isPossible, "no right to make namespaces"), arguments: [SIGINT, SIGTERM])
+    func khoEndsAtASignalAsTheFirstProcess(_ number: Int32) async throws {
+        let small = try SmallCluster()
+        defer { small.end() }
+        let log = small.folder + "/init.log"
+        let words = [small.cluster.kho, "init", "--nodes", try small.storage.adminAddress, "--timeout", "120s"]
+        let process = try ChildProcess(
+            "/usr/bin/unshare", ["--pid", "--fork", "--kill-child"] + words,
+            environment: small.cluster.environment(as: "admin"), output: log, errors: log)
+        defer { process.destroy() }
+        try await wait(for: "the wait", seconds: 60) { try Files.text(log).contains("waiting for") }
+        let children = try Files.text("/proc/\(process.pid)/task/\(process.pid)/children")
+        kill(try #require(pid_t(children.prefix { $0.isNumber })), number)
+        #expect(process.wait(atMostMilliseconds: 30_000) == 128 + number)
+    }
+
+    /// As after a copy by root, and Kubernetes' `fsGroup`.
+    @Test(.enabled("needs root") { await OrdinaryUser.mayRun("khod") && geteuid() == 0 })
+    func nodesStartOnFilesThatOnlyTheirGroupMayWrite() async throws {
+        let small = try SmallCluster(launcher: OrdinaryUser.launcher)
+        defer { small.end() }
+        try OrdinaryUser.own(small.folder)
+        try await small.form()
+        for _ in 0..<2 {
+            for node in small.cluster.nodes { _ = small.cluster.stop(node.name) }
+            for node in small.cluster.nodes {
+                let script =
+                    "cd \"$0\" && chown -R 0 . && chmod -R g=u . && chown \(OrdinaryUser.id) $(find . -name '*.key') ."
+                #expect(try ChildProcess.run("/bin/sh", ["-c", script, node.folder]).status == 0)
+            }
+            try small.cluster.startAll()
+            try await small.succeed(["agency", "list"])
+            try await small.succeed(["disclosure", "verify"])
+        }
+    }
+
     @Test(.enabled(if: Mounting.isPossible, "no right to mount, so there is no overlay"))
     func aDisclosureLogOnAnOverlayIsToldOrRefused() async throws {
         let small = try SmallCluster()

@@ -24,7 +24,7 @@ extension ProcessTests {
         func kho(_ words: [String]) throws -> CommandResult { try cluster.run(words) }
         func send() throws {
             let script = "\(#filePath)".replacing(/Tests\/ProcessTests\/.*/, with: "Cluster/Packages/kho-archive")
-            let settings = ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": ":local:" + far, "PATH": "/usr/bin:/bin"]
+            let settings = ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": ":local:" + far, "PATH": Self.searchPath]
             let sent = try ChildProcess.run(script, ["send", "--once"], environment: settings)
             try #require(sent.status == 0, "\(sent.errors)")
         }

@@ -4,6 +4,25 @@ import Testing
 
 /// A catalogue whose agreements need several requests to apply, and more than a frame to list.
 extension ProcessTests {
+    /// Forwards a port to an address, and ends at the first request after a large answer.
+    private static let relay: String = """
+        import select, socket, sys
+        server, other, nodes, answered = socket.create_server(("127.0.0.1", int(sys.argv[1]))), {}, set(), 0
+        print("listening", flush=True)
+        while True:
+            for each in select.select([server, *other], [], [])[0]:
+                if each is server:
+                    caller, node = server.accept()[0], socket.create_connection(tuple(sys.argv[2].split(":")))
+                    other |= {caller: node, node: caller}
+                    nodes.add(node)
+                elif each in other and (data := each.recv(65536)):
+                    if each in nodes: answered += len(data)
+                    elif answered > 200_000: sys.exit()
+                    other[each].sendall(data)
+                elif each in other:
+                    other.pop(other.pop(each)).close()
+        """
+
     @Test func aWideCatalogueIsPreviewedListedAndExportedWhole() async throws {
         let small = try SmallCluster()
         defer { small.end() }
@@ -44,6 +63,16 @@ extension ProcessTests {
         #expect(try await codes("--term", "past", "--dataset", "wide") == ["g0", "g1", "g2"])
         #expect(try await codes("--consumer", "commune-999") == ["g999"])
         #expect(try await run("agreement", "list", "--dataset", "wid").errors.contains("did you mean \"wide\""))
+
+        // The first node goes away after a page, and the second does not hold that version.
+        let port = String(HeldPort.forGood(1)[0])
+        let relay = try ChildProcess(
+            "/usr/bin/python3", ["-c", Self.relay, port, try small.storage.adminAddress], output: file + ".relay")
+        defer { relay.destroy() }
+        try await wait(for: "the relay", seconds: 30) { try Files.text(file + ".relay").contains("listening") }
+        let both = "127.0.0.1:\(port),\(try small.query.adminAddress)"
+        #expect(try await codes("--admin-endpoints", both).count == 1_000)
+        #expect(relay.wait(atMostMilliseconds: 10_000) == 0, "the list has passed the relay")
 
         let exported = try await run("catalogue", "export", "--to", small.folder + "/exported", "-o", "csv")
         #expect(exported.output.contains(",agreement,1000"), "\(exported.errors)")

@@ -13,7 +13,7 @@ int getaddrinfo(const char *host, const char *service, const struct addrinfo *hi
     if (host == NULL || strstr(host, ".kho.test") == NULL || (numeric.ai_flags & AI_NUMERICHOST)) {
         return real(host, service, hints, found);
     }
-    if (strcmp(host, "slow.kho.test") != 0) {
+    if (strcmp(host, "slow.kho.test") != 0 && strcmp(host, "slow.kho.test.") != 0) {
         sleep(60);
         return EAI_AGAIN;
     }

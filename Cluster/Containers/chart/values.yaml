@@ -8,6 +8,8 @@ encryption: required
 # The S3 store for backups and the archive. The Secret kho-store has its keyID and secret.
 store:
   endpoint: ""
+  # The bucket's region, if the store has regions.
+  region: ""
   bucket: kho-archive
 
 # With `helm install`, restores the store's archive. `options` are those of kho node restore, such as ["--at", "2050"].

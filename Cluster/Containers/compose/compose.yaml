@@ -24,6 +24,7 @@ x-store: &store
   RCLONE_CONFIG_FAR_PROVIDER: Other
   RCLONE_CONFIG_FAR_NO_CHECK_BUCKET: "true"
   RCLONE_CONFIG_FAR_ENDPOINT: ${S3_ENDPOINT:?set it in .env}
+  RCLONE_CONFIG_FAR_REGION: ${S3_REGION:-}
   RCLONE_CONFIG_FAR_ACCESS_KEY_ID: ${S3_KEY_ID:?set it in .env}
   RCLONE_CONFIG_FAR_SECRET_ACCESS_KEY: ${S3_SECRET:?set it in .env}
 x-administrator: &administrator

@@ -51,8 +51,9 @@ extension Disk {
         return nil
     }
 
+    /// Another user's file keeps its mode, as on a volume that this user may write through its group.
     private func restrict(_ path: String, to mode: mode_t) throws(DiskError) {
-        if self is SystemDisk, chmod(path, mode) != 0 { throw DiskError("make", path, errno) }
+        if self is SystemDisk, chmod(path, mode) != 0, errno != EPERM { throw DiskError("make", path, errno) }
     }
 
     private static func folder(above path: String) -> String {

@@ -2,6 +2,7 @@ import ArgumentParser
 import Configuration
 import Console
 import Core
+import Glibc
 import Standalone
 
 /// The command-line tool.
@@ -77,6 +78,7 @@ struct Kho: ParsableCommand {
 enum Main {
     static func main() async {
         CoreDumps.configure()
+        configureSignals()
         do {
             try Tether.becomeProgram()
             let topic = HelpLayout.connectionPage(for: Kho.words) ?? HelpExamples.page(for: Kho.words)
@@ -92,5 +94,13 @@ enum Main {
         } catch {
             Ending.end(with: error)
         }
+    }
+
+    private static func configureSignals() {
+        // A parent's SIG_IGN is inherited. The kernel would then discard the status of each child.
+        signal(SIGCHLD, SIG_DFL)
+        // The first process of a container gets only the signals that it handles. A command may replace the handler.
+        guard getpid() == 1 else { return }
+        for number in [SIGINT, SIGTERM] { signal(number) { _exit(128 + $0) } }
     }
 }

@@ -147,6 +147,15 @@ import Testing
         try await server.stop()
     }
 
+    @Test func anAnswerRenewsTheRepeats() async throws {
+        let server = try await RedisLike(.init(refusesEverySecond: true))
+        var job = job(server, connections: 1, depth: 1, source: .list((1...5).map { Operation(.get, record: $0) }))
+        job.repeats = 2
+        #expect(try await run(job).errors == 0)
+        #expect(server.commands == 10)
+        try await server.stop()
+    }
+
     @Test func anOpenLoadSendsWhatIsDueAndNoMore() async throws {
         let server = try await RedisLike()
         let outcome = try await run(

@@ -19,6 +19,7 @@ final class RedisLike: Sendable {
         var startsReadingAfter = TimeAmount.zero
         /// Of a GET.
         var refuses = false
+        var refusesEverySecond: Bool = false
         /// The replicas' fsyncs that WAITAOF reports.
         var syncedReplicas = 1
     }
@@ -104,7 +105,7 @@ private final class RedisLikeConnection: ChannelInboundHandler {
                 out.writeString("*2\r\n:1\r\n:\(behaviour.syncedReplicas)\r\n")
             } else if words[0] != Array("GET".utf8) {
                 out.writeString("+OK\r\n")
-            } else if behaviour.refuses {
+            } else if behaviour.refuses || (behaviour.refusesEverySecond && commands % 2 == 1) {
                 out.writeString("-BUSY asked too much\r\n")
             } else {
                 let rest = max(0, behaviour.valueBytes - words[1].count)

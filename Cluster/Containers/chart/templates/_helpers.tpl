@@ -52,6 +52,7 @@ securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false,
 - {name: RCLONE_CONFIG_FAR_PROVIDER, value: Other}
 - {name: RCLONE_CONFIG_FAR_NO_CHECK_BUCKET, value: "true"}
 - {name: RCLONE_CONFIG_FAR_ENDPOINT, value: {{ required "set store.endpoint" .Values.store.endpoint | quote }}}
+- {name: RCLONE_CONFIG_FAR_REGION, value: {{ .Values.store.region | default "" | quote }}}
 - {name: RCLONE_CONFIG_FAR_ACCESS_KEY_ID, valueFrom: {secretKeyRef: {name: kho-store, key: keyID}}}
 - {name: RCLONE_CONFIG_FAR_SECRET_ACCESS_KEY, valueFrom: {secretKeyRef: {name: kho-store, key: secret}}}
 {{- end }}

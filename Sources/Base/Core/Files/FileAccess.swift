@@ -91,8 +91,8 @@ package enum FileAccess {
         do {
             defer { close(file) }
             try writeAll(bytes, to: file, path: spare)
-            // Only now: a file without bytes would have let go its block.
-            guard ftruncate(file, off_t(bytes.count)) == 0, fchmod(file, mode) == 0, fsync(file) == 0 else {
+            // Only now: a file without bytes would have let go its block. Another user's spare keeps its mode.
+            guard ftruncate(file, off_t(bytes.count)) == 0, fchmod(file, mode) == 0 || errno == EPERM, fsync(file) == 0 else {
                 throw FileError(operation: "sync", path: spare, code: errno)
             }
         }

@@ -166,7 +166,9 @@ class Handshake:
         self.is_accepted = False
         self.incoming = ssl.MemoryBIO()
         self.outgoing = ssl.MemoryBIO()
-        self.tls = context.wrap_bio(self.incoming, self.outgoing, server_hostname=split_address(target.node)[0])
+        # A final dot is for the resolver. No certificate has it.
+        host = split_address(target.node)[0].removesuffix(".")
+        self.tls = context.wrap_bio(self.incoming, self.outgoing, server_hostname=host)
         self.tcp = socket.socket(target.endpoint[0], socket.SOCK_STREAM)
 
     def connect(self) -> None:

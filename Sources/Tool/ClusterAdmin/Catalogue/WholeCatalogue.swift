@@ -92,16 +92,18 @@ extension WholeCatalogue {
     ///
     /// - Parameter withMeta: whether `objects` have the member `meta`. A file gets of it what is withdrawn.
     package init(_ administration: Administration, withMeta: Bool = false) async throws(CommandError) {
-        let node = administration.keepingConnection()
-        var held: Int64?
-        objects = []
-        for kind in ObjectKind.allCases {
-            var request = ListRequest(kind: kind.name, meta: withMeta)
-            request.holds = held == nil
-            request.held = held
-            let list = try await node.pages(of: request)
-            held = list.held
-            objects += list.objects.map { ObjectChange(kind: kind, document: $0) }
+        objects = try await administration.readingOneVersion { node throws(CommandError) in
+            var held: Int64?
+            var objects: [ObjectChange] = []
+            for kind in ObjectKind.allCases {
+                var request = ListRequest(kind: kind.name, meta: withMeta)
+                request.holds = held == nil
+                request.held = held
+                let list = try await node.pages(of: request)
+                held = list.held
+                objects += list.objects.map { ObjectChange(kind: kind, document: $0) }
+            }
+            return objects
         }
     }
 }

@@ -4,5 +4,7 @@ import ArgumentParser
 struct ArchiveCommand: ParsableCommand {
     static let configuration: CommandConfiguration = .init(
         commandName: "archive", abstract: "Read the archive of backups and the log.",
-        subcommands: [List.self, Writes.self, Verify.self, Logs.self, Policy.self, Lifecycle.self])
+        subcommands: [
+            List.self, Writes.self, Verify.self, Logs.self, Policy.self, Lifecycle.self, Send.self, Stored.self,
+        ])
 }

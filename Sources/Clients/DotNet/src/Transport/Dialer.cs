@@ -39,7 +39,8 @@ internal sealed class Dialer(KhoClientOptions options, PoolLag lag)
     public async Task<Connection> ConnectAsync(
         IPEndPoint address, string node, Identity identity, CancellationToken abort)
     {
-        var host = Parse(node)!.Host;
+        // A final dot is for the resolver. No certificate has it.
+        var host = Parse(node)!.Host.TrimEnd('.');
         var lagBefore = lag.Total;
         using var timeout = CancellationTokenSource.CreateLinkedTokenSource(abort);
         timeout.CancelAfter(ConnectTimeout);

@@ -65,15 +65,17 @@ final class Dialler {
         InetSocketAddress address = address(node);
         plain.setTcpNoDelay(true);
         keepAlive(plain);
+        // A final dot is for the resolver. No certificate has it.
+        String host = address.getHostString().replaceFirst("\\.$", "");
         SSLSocket tls = (SSLSocket) identity.context.getSocketFactory()
-                .createSocket(plain, address.getHostString(), address.getPort(), true);
+                .createSocket(plain, host, address.getPort(), true);
         SSLParameters parameters = tls.getSSLParameters();
         parameters.setProtocols(new String[] {"TLSv1.3"});
         parameters.setApplicationProtocols(new String[] {PROTOCOL});
         parameters.setEndpointIdentificationAlgorithm("HTTPS");
         tls.setSSLParameters(parameters);
         tls.startHandshake();
-        check(tls, address.getHostString(), identity.name);
+        check(tls, host, identity.name);
         return tls;
     }
 

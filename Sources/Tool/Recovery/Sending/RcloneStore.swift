@@ -1,0 +1,107 @@
+import Console
+import Core
+import Glibc
+import JSON
+import Localization
+
+/// The off-site store, reached by one run of rclone for each call.
+package struct RcloneStore: RemoteStore, Sendable {
+    private static let patience: [String] = ["--retries", "1", "--contimeout", "10s", "--timeout", "60s"]
+    /// The sender repeats a read in its next round, and an administrator sees the cause sooner.
+    private static let reading: [String] = ["--low-level-retries", "3"]
+    /// rclone would check each upload by its version, which needs s3:GetObjectVersion. rclone 1.53 lacks the option,
+    /// and ignores the variable. In one zone, the times of a listing sort as text.
+    private static let environment: [String: String] = ["RCLONE_S3_NO_HEAD": "true", "TZ": "UTC"]
+    /// The status with which rclone says that a folder does not exist.
+    private static let noFolder: Int32 = 3
+    /// Lines of rclone's that an error shows.
+    private static let shownLines: Int = 3
+
+    /// `REMOTE:BUCKET` of rclone, or an absolute path.
+    package let address: String
+    private let programs: CapturedPrograms
+
+    package init(_ address: String, by programs: CapturedPrograms) {
+        self.address = address
+        self.programs = programs
+    }
+
+    package var isFolder: Bool { address.hasPrefix("/") }
+
+    /// A bucket checks the MD5 that comes with an upload. Its ETag is no MD5 under SSE-KMS, so rclone must not compare it.
+    private var writing: [String] { isFolder ? [] : ["--ignore-checksum"] }
+
+    package func list(_ folder: String) throws(CommandError) -> [StoredFile] {
+        // With these options rclone sends no request for each file. SeaweedFS lists a folder only with a final slash.
+        let target = address + "/" + (folder.isEmpty ? "" : folder + "/")
+        let words = ["lsjson", "--no-mimetype", "--use-server-modtime", target] + Self.reading
+        var text: [UInt8] = []
+        let result = try rclone(words) { text += $0 }
+        if result.status == Self.noFolder, !folder.isEmpty {
+            // A bucket that does not exist gives the same status.
+            _ = try list("")
+            return []
+        }
+        try check(result, at: folder)
+        guard let entries = (try? JSONReader.document(text, file: target))?.array else {
+            throw failure("the listing is incomplete", at: folder)
+        }
+        return entries.map { entry in
+            StoredFile(
+                name: entry["Name"]?.string ?? "",
+                bytes: entry["IsDir"] == true ? nil : entry["Size"]?.int.map(Int.init),
+                storedAt: entry["ModTime"]?.string ?? "")
+        }
+    }
+
+    package func download(_ path: String, _ take: ([UInt8]) -> Void) throws(CommandError) {
+        try check(rclone(["cat", address + "/" + path] + Self.reading, output: take), at: path)
+    }
+
+    package func upload(_ paths: [String], from folder: String) throws(CommandError) {
+        let words = ["copy", "--no-traverse", "--immutable", "--order-by", "name", "--files-from-raw", "-"]
+        let names = Array(paths.map { $0 + "\n" }.joined().utf8)
+        try check(rclone(words + writing + [folder, address], input: names), at: paths.first ?? "")
+    }
+
+    package func write(_ bytes: [UInt8], to path: String) throws(CommandError) {
+        // rclone would put a long input into a temporary file, or send it without its MD5.
+        let words = ["rcat", "--streaming-upload-cutoff", "\(bytes.count / 1_024 + 1)k", address + "/" + path]
+        try check(rclone(words + writing, input: bytes), at: path)
+    }
+
+    package func copy(_ path: String, to copy: String) throws(CommandError) {
+        try check(rclone(["copyto", address + "/" + path, address + "/" + copy] + writing), at: copy)
+    }
+
+    package func remove(_ path: String) throws(CommandError) {
+        try check(rclone(["deletefile", address + "/" + path]), at: path)
+    }
+
+    /// rclone syncs nothing, so a power cut could take a file or its directories from a folder.
+    package func sync(_ paths: [String]) throws(CommandError) {
+        guard isFolder, let first = paths.first else { return }
+        var all: Set<String> = [address]
+        for parts in paths.map({ $0.split(separator: "/") }) {
+            for end in parts.indices { all.insert(address + "/" + parts[...end].joined(separator: "/")) }
+        }
+        try check(programs.run("sync", all.sorted(by: >)), at: first)
+    }
+
+    private func rclone(
+        _ words: [String], input: [UInt8] = [], output: ([UInt8]) -> Void = { _ in }
+    ) throws(CommandError) -> (status: Int32, errors: String) {
+        // rclone would make the folder of a disk that is not mounted, and files would count as stored there.
+        guard !isFolder || FileAccess.exists(address + "/.") else {
+            throw .configuration("\(address) is no folder", remedy: "mount it, or correct KHO_ARCHIVE_TO")
+        }
+        return try programs.run(
+            "rclone", words + Self.patience, environment: Self.environment, input: input, output: output)
+    }
+
+    private func check(_ result: (status: Int32, errors: String), at path: String) throws(CommandError) {
+        guard result.status != 0 else { return }
+        let lines = result.errors.split(separator: "\n").suffix(Self.shownLines)
+        throw failure("the store has failed", at: path, details: lines.map { .verbatim(String($0)) })
+    }
+}

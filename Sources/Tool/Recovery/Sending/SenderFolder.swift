@@ -1,0 +1,65 @@
+import Archive
+import Console
+import Core
+import Glibc
+
+/// What the sender reads and writes in a node's archive folder. Paths are relative to it. All methods block.
+struct SenderFolder {
+    let path: String
+    let disk: any Disk
+
+    /// The names in a folder, ascending; none if there is no such folder.
+    func names(in folder: String) throws(CommandError) -> [String] {
+        do throws(DiskError) { return try disk.names(in: path + "/" + folder) } catch {
+            guard error.errno == ENOENT || error.errno == ENOTDIR else { throw CommandError(archiveFolder: error) }
+            return []
+        }
+    }
+
+    /// The paths that are exactly so many levels below a folder, without hidden ones.
+    func paths(below folder: String, levels: Int) throws(CommandError) -> [String] {
+        guard levels > 0 else { return [folder] }
+        var found: [String] = []
+        for name in try names(in: folder) where !name.hasPrefix(".") {
+            found += try paths(below: folder + "/" + name, levels: levels - 1)
+        }
+        return found
+    }
+
+    /// Nil if there is no such file, as after the node has removed an old piece.
+    func open(_ file: String) throws(CommandError) -> (any OpenFile)? {
+        do throws(DiskError) { return try disk.open(path + "/" + file, .read) } catch {
+            guard error.errno == ENOENT || error.errno == ENOTDIR else { throw CommandError(archiveFolder: error) }
+            return nil
+        }
+    }
+
+    /// The whole of a piece or a note; nil if there is no such file.
+    func bytes(of file: String) throws(CommandError) -> [UInt8]? {
+        guard let opened = try open(file) else { return nil }
+        do throws(DiskError) { return try opened.read(opened.size(), at: 0) } catch {
+            throw CommandError(archiveFolder: error)
+        }
+    }
+
+    /// Makes or replaces a file durably, with the folders above it. The node never sees a part of it.
+    func write(_ bytes: [UInt8], to file: String) throws(CommandError) {
+        do throws(DiskError) {
+            var folder = path
+            for name in file.split(separator: "/").dropLast() {
+                _ = try disk.makeFolder(folder + "/" + name)
+                try disk.openFolder(folder).sync()
+                folder += "/" + name
+            }
+            let part = try disk.open(folder + "/.part", .replace)
+            try part.write(bytes, at: 0)
+            try part.syncData()
+            try disk.rename(part.path, to: path + "/" + file)
+            try disk.openFolder(folder).sync()
+        } catch { throw CommandError(archiveFolder: error) }
+    }
+
+    func remove(_ file: String) throws(CommandError) {
+        do throws(DiskError) { try disk.remove(path + "/" + file) } catch { throw CommandError(archiveFolder: error) }
+    }
+}

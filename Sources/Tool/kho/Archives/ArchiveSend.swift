@@ -1,0 +1,93 @@
+import Archive
+import ArgumentParser
+import Console
+import Core
+import Glibc
+import Recovery
+import Synchronization
+import Threads
+
+extension ArchiveCommand {
+    /// `kho archive send`, which `kho-archive send` runs with its settings.
+    struct Send: ParsableCommand {
+        static let configuration: CommandConfiguration = .init(
+            abstract: "Move the files of a node's outbox to the off-site store.", shouldDisplay: false)
+        private static let roundSeconds: UInt32 = 2
+        /// Whether the pieces' thread has inspected the store, which the backups' thread waits for.
+        private static let isInspected: Atomic<Bool> = Atomic(false)
+
+        @Argument(help: "The node's archive folder.", completion: .directory)
+        var folder: String
+        @Argument(help: "The off-site store, as rclone names it.")
+        var store: String
+        @Flag(help: "End after one round.")
+        var once: Bool = false
+
+        func run() throws {
+            try checkPlaces()
+            let programs = CapturedPrograms()
+            let stage = CommandStage()
+            stage.onSignal(programs.end)
+            let (archive, remote) = (ArchiveFolder(folder), RcloneStore(store, by: programs))
+            var pieces = PieceSender(from: archive, to: remote)
+            if once {
+                defer { stage.yieldToSignal() }
+                var backups = BackupSender(from: archive, to: remote)
+                try pieces.send(at: .now())
+                return try backups.send()
+            }
+            stage.mayBeInterrupted()
+            // Two threads, so that no piece waits for the upload of a backup.
+            NamedThread("kho-backups") {
+                var backups = BackupSender(from: archive, to: remote)
+                Self.repeating(on: stage) { () throws(CommandError) in
+                    if Self.isInspected.load(ordering: .acquiring) { try backups.send() }
+                }
+            }.detach()
+            Self.repeating(on: stage) { () throws(CommandError) in
+                try pieces.inspect()
+                Self.isInspected.store(true, ordering: .releasing)
+                try pieces.send(at: .now())
+            }
+        }
+
+        private func checkPlaces() throws(CommandError) {
+            func resolved(_ path: String) -> String? {
+                guard let full = realpath(path + "/.", nil) else { return nil }
+                defer { free(full) }
+                return String(cString: full) + "/"
+            }
+            guard let own = resolved(folder) else {
+                throw .configuration(
+                    "\(folder) is no folder", remedy: "set KHO_ARCHIVE_FOLDER to the node's [archive] folder")
+            }
+            guard store.hasPrefix("/"), resolved(store)?.hasPrefix(own) == true else { return }
+            throw .configuration("\(store) is in the node's own archive folder", remedy: "correct KHO_ARCHIVE_TO")
+        }
+
+        private static func repeating(on stage: CommandStage, _ round: () throws(CommandError) -> Void) {
+            while true {
+                do throws(CommandError) { try round() } catch {
+                    stage.yieldToSignal()
+                    StandardStreams.writeError(asItIs: error.text(in: .current) + "\n")
+                }
+                sleep(roundSeconds)
+            }
+        }
+    }
+
+    /// `kho archive stored`, which `kho-archive list` runs.
+    struct Stored: ParsableCommand {
+        static let configuration: CommandConfiguration = .init(
+            abstract: "Print the names at the top of the off-site store.", shouldDisplay: false)
+
+        @Argument(help: "The off-site store, as rclone names it.")
+        var store: String
+
+        func run() throws {
+            for file in try RcloneStore(store, by: CapturedPrograms()).confirmedListing(of: "") {
+                StandardStreams.write(file.name + (file.bytes == nil ? "/\n" : "\n"))
+            }
+        }
+    }
+}
