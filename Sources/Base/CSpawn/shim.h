@@ -32,9 +32,14 @@ static inline pid_t kho_spawn(
     sigset_t none;
     sigemptyset(&none);
     posix_spawnattr_setsigmask(&attributes, &none);
+    // A parent that takes SIGTERM by a dispatch source ignores it, and could not end a child that inherits that.
+    sigset_t defaults;
+    sigemptyset(&defaults);
+    sigaddset(&defaults, SIGTERM);
+    posix_spawnattr_setsigdefault(&attributes, &defaults);
     const short set_session = 0x80;  // POSIX_SPAWN_SETSID
     short group = mode == KHO_SPAWN_OWN_SESSION ? set_session : mode == KHO_SPAWN_OWN_GROUP ? POSIX_SPAWN_SETPGROUP : 0;
-    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | group);
+    posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF | group);
 
     posix_spawn_file_actions_t actions;
     posix_spawn_file_actions_init(&actions);

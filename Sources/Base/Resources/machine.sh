@@ -140,7 +140,7 @@ reach() {
         return 0
     elif ! said=$("${far[@]}" lsf "$1"); then
         echo "store failed" && return
-    elif [ -n "$2" ] && ! "${far[@]}" rcat "$1/$2" < <(:); then
+    elif [ -n "$2" ] && ! "${far[@]}" rcat --ignore-checksum "$1/$2" < <(:); then
         echo "store closed"
     fi
     if grep -qE '^(pieces|last)/$|\.kho$' <<<"$said"; then echo "store used"; else echo "store empty"; fi

@@ -12,7 +12,7 @@ package struct DeployedArchive {
     /// The nodes add pieces while an undo waits for them, so listings are not kept for long.
     private static let mounting: String = """
         trap '' INT; d=$(mktemp -d) || exit
-        rclone mount --read-only --use-server-modtime --dir-cache-time 5s "$0" "$d" & until mountpoint -q "$d"
+        rclone mount --read-only --no-checksum --use-server-modtime --dir-cache-time 5s "$0" "$d" & until mountpoint -q "$d"
         do kill -0 $! 2>/dev/null || { rmdir "$d"; exit 1; }; sleep 0.2; done
         echo "$d"; cat; fusermount3 -uz "$d"; wait; rmdir "$d"
         """

@@ -49,6 +49,16 @@ import Testing
         #expect(run.store.files.keys.count { $0.hasPrefix("ends/" + SenderRun.series + "~") } == 1)
     }
 
+    @Test func aFileThatCannotBeStoredHoldsBackOnlyTheNote() throws {
+        let run = try SenderRun(seed: 1, isFolder: false)
+        run.store.isSound = true
+        for day in 1...2 { run.addPiece(day: day) }
+        let first = SenderRun.series + "/2026-12-01"
+        run.store.refused = first + "/" + run.disk.list("/archive/" + first)[0]
+        run.round()
+        #expect(run.store.files.keys.map { $0.hasPrefix(SenderRun.series + "/2026-12-02/") } == [true])
+    }
+
     @Test func aDayIsListedOnlyForItsFirstPiece() throws {
         let run = try SenderRun(seed: 1, isFolder: false)
         run.store.isSound = true
@@ -131,7 +141,8 @@ private final class SenderRun {
         let before = disk.calls
         if let call = killAtDiskCall { disk.plan(.kill, atCall: before + call - diskCalls) }
         now = now.adding(milliseconds: 60_000)
-        if (try? running.pieces.send(at: now)) != nil { try? running.backups.send() }
+        _ = try? running.pieces.send(at: now)
+        try? running.backups.send(inspected: running.pieces.inspected)
         diskCalls += disk.calls - before
         senders = running
         if disk.isKilled || store.hasKilled {

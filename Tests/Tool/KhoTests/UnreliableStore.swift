@@ -5,7 +5,8 @@ import SimulatedDisk
 import Testing
 
 /// An off-site store in memory. It fails before or after a call's effect, leaves names out of a listing, cuts files
-/// short, expires old pieces, and never checks whether an upload's name is taken. It omits nothing twice in a row.
+/// short, drops a backup without a word, expires old pieces, and never checks whether an upload's name is taken. It
+/// omits nothing twice in a row.
 final class UnreliableStore: RemoteStore {
     let address: String = "far:kho"
     let isFolder: Bool
@@ -14,6 +15,8 @@ final class UnreliableStore: RemoteStore {
     var isSound: Bool = false
     /// The call during which the sender is killed.
     var killAt: Int?
+    /// The upload of this file always fails.
+    var refused: String?
     /// Pieces whose paths begin so may expire.
     var expiring: String = "?"
     /// Called before a file gets its bytes.
@@ -64,15 +67,22 @@ final class UnreliableStore: RemoteStore {
 
     func upload(_ paths: [String], from folder: String) throws(CommandError) {
         for path in paths {
+            guard path != refused else { throw failure("refused", at: path) }
             var isCut = false
             try call {
                 #expect(files[path] == nil, "\(path) is overwritten")
+                if path.hasSuffix(".kho"), !isFolder, isUnlucky() { return }
                 let bytes = disk.contents(folder + "/" + path) ?? []
                 isCut = isFolder && isUnlucky()
                 put(isCut ? beginning(of: bytes) : bytes, at: path)
             }
             if isCut { throw failure("interrupted", at: path) }
         }
+    }
+
+    func matching(_ paths: [String], in folder: String) throws(CommandError) -> [String] {
+        try call {}
+        return paths.filter { files[$0]?.bytes == disk.contents(folder + "/" + $0) && !isUnlucky() }
     }
 
     func write(_ bytes: [UInt8], to path: String) throws(CommandError) {

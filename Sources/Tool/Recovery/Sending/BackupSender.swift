@@ -6,7 +6,7 @@ import Core
 ///
 /// A bucket expires backups by age, also when no new ones come. So the newest gets a copy that no rule expires.
 package struct BackupSender {
-    private static let lastPath: String = "last/backup.kho"
+    private static let lastName: String = "backup.kho"
 
     private let folder: SenderFolder
     private let store: any RemoteStore
@@ -20,17 +20,24 @@ package struct BackupSender {
         delivery = OutboxDelivery(from: self.folder, to: store)
     }
 
-    /// One round. Call it only after `PieceSender.inspect` has succeeded.
-    package mutating func send() throws(CommandError) {
+    /// One round. It sends nothing until `PieceSender` has inspected all series.
+    package mutating func send(inspected: Set<String>) throws(CommandError) {
         let names = try folder.names(in: "outbox").filter { $0.hasSuffix(".kho") }
+        guard try inspected.isSuperset(of: folder.series()) else { return }
         uncopied = names.last ?? uncopied
-        try delivery.deliver(names, in: "")
+        guard try delivery.deliver([("", names)]) else { return }
         guard let newest = uncopied, !store.isFolder else { return }
         // The copy stays as it is until the node has found its fetched pieces to be of its own history.
         for piece in try folder.paths(below: "fetched/pieces", levels: 4) {
             if newest.hasPrefix(piece.split(separator: "/")[3] + "-") { return }
         }
-        try store.copy(newest, to: Self.lastPath)
+        try store.copy(newest, to: "last/" + Self.lastName)
+        // rclone copies nothing if its HEAD request fails, and ends with status 0. A backup that has expired has no size.
+        let bytes = try store.confirmedListing(of: "").first { $0.name == newest }?.bytes
+        guard try bytes == nil || store.list("last").contains(where: { $0.name == Self.lastName && $0.bytes == bytes })
+        else {
+            throw store.failure("the file has not arrived", at: "last/" + Self.lastName)
+        }
         uncopied = nil
     }
 }

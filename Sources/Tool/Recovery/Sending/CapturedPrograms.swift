@@ -56,7 +56,9 @@ package final class CapturedPrograms: Sendable {
         }
         shutdown(data.own, Int32(SHUT_WR))
         let said = Self.drain(data.own, into: output, errors: errors.own)
-        return (child.wait(), String(decoding: said, as: UTF8.self))
+        let status = child.wait()
+        // Some programs end with 0 when they are asked to.
+        return (running.withLock { $0 == nil } ? 128 + SIGTERM : status, String(decoding: said, as: UTF8.self))
     }
 
     /// Reads both until they are closed, and returns the end of the second.

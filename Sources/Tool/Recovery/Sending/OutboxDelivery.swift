@@ -15,15 +15,19 @@ struct OutboxDelivery {
         case different
     }
 
-    /// Files of one upload.
+    /// The waiting files of one folder of the outbox, ascending. The top is the folder "".
+    typealias Waiting = (directory: String, names: [String])
+
+    /// Files of one upload, and taken names that one round compares. New files wait for no more comparisons.
     private static let batchFiles: Int = 500
-    /// Folders whose listings are kept. Each series adds to one folder a day.
-    private static let listingsMax: Int = 16
+    /// Listings that are kept of folders in which nothing waits. Each series adds to one folder a day.
+    private static let idleListingsMax: Int = 16
 
     private let folder: SenderFolder
     private let store: any RemoteStore
-    /// A day has up to 17,000 pieces, so it is listed once, and again after any failure. Own uploads are added.
-    private var listings: [String: Set<String>] = [:]
+    /// The sizes of a folder's stored files, by name. A day has up to 17,000 pieces, so it is listed once, and again
+    /// after a failure. Own uploads are added.
+    private var listings: [String: [String: Int]] = [:]
 
     init(from folder: SenderFolder, to store: any RemoteStore) {
         self.folder = folder
@@ -35,28 +39,78 @@ struct OutboxDelivery {
         path + "~" + SHA256.digest(of: bytes).description.prefix(16)
     }
 
-    /// Delivers these files of one folder, in their order. The top of the store is the folder "".
-    mutating func deliver(_ names: [String], in directory: String) throws(CommandError) {
-        guard !names.isEmpty else { return }
-        if listings.count > Self.listingsMax { listings = [:] }
-        func path(_ name: String) -> String { directory.isEmpty ? name : directory + "/" + name }
-        var taken = listings.removeValue(forKey: directory)
-        var stored: [StoredFile] = []
-        if taken.map({ names.contains(where: $0.contains) }) ?? true {
-            stored = try store.confirmedListing(of: directory)
-            taken = Set(stored.map(\.name))
+    /// Uploads the new files, and then compares a batch of the others. Returns whether no file is left.
+    ///
+    /// A file that fails holds back no other, and its error is thrown at the end. Only a failed listing ends the round.
+    mutating func deliver(_ all: [Waiting]) throws(CommandError) -> Bool {
+        let waiting = all.filter { !$0.names.isEmpty }
+        if listings.count > waiting.count + Self.idleListingsMax { listings = [:] }
+        var failure: CommandError?
+        func attempt(in directory: String, _ work: () throws(CommandError) -> Void) {
+            do throws(CommandError) { try work() } catch {
+                failure = failure ?? error
+                listings[directory] = nil
+            }
         }
-        let new = names.filter { taken?.contains($0) == false }.map(path)
-        for start in stride(from: 0, to: new.count, by: Self.batchFiles) {
-            let batch = Array(new[start...].prefix(Self.batchFiles))
-            try store.upload(batch, from: folder.path + "/outbox")
-            try finish(batch, storedAs: batch)
+
+        var taken: [(directory: String, file: StoredFile)] = []
+        for (directory, names) in waiting {
+            let stored = try listings[directory] ?? sizes(in: directory)
+            listings[directory] = stored
+            var new: [(name: String, bytes: Int)] = []
+            for name in names {
+                if let bytes = stored[name] {
+                    taken.append((directory, StoredFile(name: name, bytes: bytes, storedAt: "")))
+                    continue
+                }
+                do throws(CommandError) {
+                    if let bytes = try folder.size(of: "outbox/" + Self.path(name, in: directory)) {
+                        new.append((name, bytes))
+                    }
+                } catch { failure = failure ?? error }
+            }
+            for start in stride(from: 0, to: new.count, by: Self.batchFiles) {
+                attempt(in: directory) { () throws(CommandError) in
+                    try upload(Array(new[start...].prefix(Self.batchFiles)), to: directory)
+                }
+            }
         }
-        let waiting = Set(names)
-        for file in stored where waiting.contains(file.name) {
-            try settle(path(file.name), likeness: likeness(of: file, in: directory, to: path(file.name)))
+
+        let batch = taken.prefix(Self.batchFiles).map {
+            ($0.directory, $0.file, Self.path($0.file.name, in: $0.directory))
         }
-        listings[directory] = taken?.union(names)
+        let same = batch.isEmpty ? [] : Set(try store.matching(batch.map(\.2), in: folder.path + "/outbox"))
+        if !same.isEmpty { try finish(same.sorted(), storedAs: same.sorted()) }
+        for (directory, file, path) in batch where !same.contains(path) {
+            attempt(in: directory) { () throws(CommandError) in
+                try settle(path, likeness: likeness(of: file, in: directory, to: path))
+            }
+        }
+        if let failure { throw failure }
+        return batch.count == taken.count
+    }
+
+    private static func path(_ name: String, in directory: String) -> String {
+        directory.isEmpty ? name : directory + "/" + name
+    }
+
+    private func sizes(in directory: String) throws(CommandError) -> [String: Int] {
+        let files = try store.confirmedListing(of: directory)
+        return Dictionary(files.map { ($0.name, $0.bytes ?? 0) }) { first, _ in first }
+    }
+
+    private mutating func upload(_ files: [(name: String, bytes: Int)], to directory: String) throws(CommandError) {
+        let paths = files.map { Self.path($0.name, in: directory) }
+        try store.upload(paths, from: folder.path + "/outbox")
+        // A backup goes in parts. Before 1.56, an rclone that a signal stops aborts those, and ends with status 0.
+        if directory.isEmpty {
+            let stored = try sizes(in: directory)
+            if let lacking = files.first(where: { stored[$0.name] != $0.bytes }) {
+                throw store.failure("the file has not arrived", at: lacking.name)
+            }
+        }
+        for file in files { listings[directory]?[file.name] = file.bytes }
+        try finish(paths, storedAs: paths)
     }
 
     /// Handles a file whose name the store has: after a crash, or since this folder is new or was put back.

@@ -14,7 +14,8 @@ package struct PieceSender {
     private let folder: SenderFolder
     private let store: any RemoteStore
     private var delivery: OutboxDelivery
-    private var inspected: Set<String> = []
+    /// The series whose inspection has succeeded.
+    package private(set) var inspected: Set<String> = []
     /// By series: the note that this sender has stored last, and when it may try the next.
     private var sentNotes: [String: [UInt8]] = [:]
     private var nextNotes: [String: MonotonicTime] = [:]
@@ -27,22 +28,21 @@ package struct PieceSender {
 
     /// Inspects the series that this sender has not met.
     package mutating func inspect() throws(CommandError) {
-        for tree in PieceName.Tree.allCases {
-            for series in try folder.paths(below: tree.rawValue, levels: 2) where !inspected.contains(series) {
-                try SeriesInspection(series: series, folder: folder, store: store).run()
-                inspected.insert(series)
-            }
+        for series in try folder.series() where !inspected.contains(series) {
+            try SeriesInspection(series: series, folder: folder, store: store).run()
+            inspected.insert(series)
         }
     }
 
-    /// One round. What a failure leaves in the outbox is sent by the next.
-    package mutating func send(at now: MonotonicTime) throws(CommandError) {
+    /// One round. Returns false if it has left files for the next, as it may when it throws.
+    @discardableResult
+    package mutating func send(at now: MonotonicTime) throws(CommandError) -> Bool {
         // The node makes a series' folder, then the piece, then the note. So they are read in the opposite order.
         var notes: [(series: String, bytes: [UInt8])] = []
         for path in try folder.paths(below: "ends", levels: 3) {
             if let bytes = try folder.bytes(of: path) { notes.append((String(path.trimmingPrefix("ends/")), bytes)) }
         }
-        var days: [(directory: String, names: [String])] = []
+        var days: [OutboxDelivery.Waiting] = []
         for tree in PieceName.Tree.allCases {
             for day in try folder.paths(below: "outbox/" + tree.rawValue, levels: 3) {
                 let names = try folder.names(in: day).filter { $0.hasSuffix(".piece") }
@@ -50,20 +50,12 @@ package struct PieceSender {
             }
         }
         try inspect()
-
-        // A file that cannot be stored holds back only the notes.
-        var failure: CommandError?
-        for day in days {
-            do throws(CommandError) { try delivery.deliver(day.names, in: day.directory) } catch {
-                guard error.status != .unreachable else { throw error }
-                failure = failure ?? error
-            }
-        }
-        if let failure { throw failure }
+        guard try delivery.deliver(days) else { return false }
         for (series, bytes) in notes where bytes != sentNotes[series] && nextNotes[series] ?? now <= now {
             try send(bytes, of: series)
             nextNotes[series] = now.adding(milliseconds: Self.noteMilliseconds)
         }
+        return true
     }
 
     private mutating func send(_ note: [UInt8], of series: String) throws(CommandError) {

@@ -60,8 +60,16 @@ package struct RcloneStore: RemoteStore, Sendable {
 
     package func upload(_ paths: [String], from folder: String) throws(CommandError) {
         let words = ["copy", "--no-traverse", "--immutable", "--order-by", "name", "--files-from-raw", "-"]
-        let names = Array(paths.map { $0 + "\n" }.joined().utf8)
-        try check(rclone(words + writing + [folder, address], input: names), at: paths.first ?? "")
+        try check(rclone(words + writing + [folder, address], input: Self.lines(paths)), at: paths.first ?? "")
+    }
+
+    package func matching(_ paths: [String], in folder: String) throws(CommandError) -> [String] {
+        let words = ["check", "--one-way", "--download", "--match", "-", "--files-from-raw", "-", folder, address]
+        var text: [UInt8] = []
+        // The status is 1 if a file differs. A line that was cut names no file.
+        _ = try rclone(words + Self.reading, input: Self.lines(paths)) { text += $0 }
+        let found = Set(String(decoding: text, as: UTF8.self).split(separator: "\n"))
+        return paths.filter { found.contains($0[...]) }
     }
 
     package func write(_ bytes: [UInt8], to path: String) throws(CommandError) {
@@ -87,6 +95,8 @@ package struct RcloneStore: RemoteStore, Sendable {
         }
         try check(programs.run("sync", all.sorted(by: >)), at: first)
     }
+
+    private static func lines(_ paths: [String]) -> [UInt8] { Array(paths.map { $0 + "\n" }.joined().utf8) }
 
     private func rclone(
         _ words: [String], input: [UInt8] = [], output: ([UInt8]) -> Void = { _ in }

@@ -33,6 +33,8 @@ package protocol RemoteStore {
     func download(_ path: String, _ take: ([UInt8]) -> Void) throws(CommandError)
     /// Uploads these files of a local folder. Throws if it sees that the store has another file under one of the names.
     func upload(_ paths: [String], from folder: String) throws(CommandError)
+    /// Those of these files whose bytes it has compared with a local folder's, and found equal. It may omit some.
+    func matching(_ paths: [String], in folder: String) throws(CommandError) -> [String]
     /// Makes or replaces a file.
     func write(_ bytes: [UInt8], to path: String) throws(CommandError)
     /// Makes or replaces a file by a copy inside the store.

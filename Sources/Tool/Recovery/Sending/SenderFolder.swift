@@ -34,6 +34,18 @@ struct SenderFolder {
         }
     }
 
+    /// Nil if there is no such file.
+    func size(of file: String) throws(CommandError) -> Int? {
+        let opened = try open(file)
+        do throws(DiskError) { return try opened?.size() } catch { throw CommandError(archiveFolder: error) }
+    }
+
+    /// The series that the node has written, each as `TREE/CLUSTER-ID/NODE`.
+    func series() throws(CommandError) -> [String] {
+        try paths(below: PieceName.Tree.pieces.rawValue, levels: 2)
+            + paths(below: PieceName.Tree.logs.rawValue, levels: 2)
+    }
+
     /// The whole of a piece or a note; nil if there is no such file.
     func bytes(of file: String) throws(CommandError) -> [UInt8]? {
         guard let opened = try open(file) else { return nil }

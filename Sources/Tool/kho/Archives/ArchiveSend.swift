@@ -13,8 +13,8 @@ extension ArchiveCommand {
         static let configuration: CommandConfiguration = .init(
             abstract: "Move the files of a node's outbox to the off-site store.", shouldDisplay: false)
         private static let roundSeconds: UInt32 = 2
-        /// Whether the pieces' thread has inspected the store, which the backups' thread waits for.
-        private static let isInspected: Atomic<Bool> = Atomic(false)
+        /// The series that the pieces' thread has inspected, which the backups' thread waits for.
+        private static let inspected: Mutex<Set<String>> = Mutex([])
 
         @Argument(help: "The node's archive folder.", completion: .directory)
         var folder: String
@@ -33,20 +33,20 @@ extension ArchiveCommand {
             if once {
                 defer { stage.yieldToSignal() }
                 var backups = BackupSender(from: archive, to: remote)
-                try pieces.send(at: .now())
-                return try backups.send()
+                while try !pieces.send(at: .now()) {}
+                return try backups.send(inspected: pieces.inspected)
             }
             stage.mayBeInterrupted()
             // Two threads, so that no piece waits for the upload of a backup.
             NamedThread("kho-backups") {
                 var backups = BackupSender(from: archive, to: remote)
                 Self.repeating(on: stage) { () throws(CommandError) in
-                    if Self.isInspected.load(ordering: .acquiring) { try backups.send() }
+                    try backups.send(inspected: Self.inspected.withLock { $0 })
                 }
             }.detach()
             Self.repeating(on: stage) { () throws(CommandError) in
                 try pieces.inspect()
-                Self.isInspected.store(true, ordering: .releasing)
+                Self.inspected.withLock { [all = pieces.inspected] in $0 = all }
                 try pieces.send(at: .now())
             }
         }
