@@ -326,7 +326,7 @@ extension ProcessTests {
             Self.transport, words,
             environment: ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": far, "RCLONE_BWLIMIT": "1k"]
                 .merging(["RCLONE_DISABLE": "move,copy", "PATH": Self.searchPath]) { $1 },
-            descriptors: [(ends[1], 3)])
+            descriptors: [(own: ends[1], child: Int32(3))])
         close(ends[1])
         defer {
             kill(-sender.pid, SIGKILL)

@@ -34,8 +34,8 @@ package struct BackupSender {
         try store.copy(newest, to: "last/" + Self.lastName)
         // rclone copies nothing if its HEAD request fails, and ends with status 0. A backup that has expired has no size.
         let bytes = try store.confirmedListing(of: "").first { $0.name == newest }?.bytes
-        guard try bytes == nil || store.list("last").contains(where: { $0.name == Self.lastName && $0.bytes == bytes })
-        else {
+        let copy = try store.list("last").first { $0.name == Self.lastName }
+        guard bytes == nil || copy?.bytes == bytes else {
             throw store.failure("the file has not arrived", at: "last/" + Self.lastName)
         }
         uncopied = nil

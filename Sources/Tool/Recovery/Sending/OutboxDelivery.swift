@@ -55,8 +55,8 @@ struct OutboxDelivery {
 
         var taken: [(directory: String, file: StoredFile)] = []
         for (directory, names) in waiting {
-            let stored = try listings[directory] ?? sizes(in: directory)
-            listings[directory] = stored
+            if listings[directory] == nil { listings[directory] = try sizes(in: directory) }
+            let stored = listings[directory] ?? [:]
             var new: [(name: String, bytes: Int)] = []
             for name in names {
                 if let bytes = stored[name] {
