@@ -231,10 +231,10 @@ extension ProcessTests {
         defer { folder.remove() }
         // A parent that ignores SIGCHLD must not take rclone's status away.
         let words = ["--ignore-signal=CHLD", try BuiltPrograms.folder + "/kho", "archive", "stored"]
-        let missing = try ChildProcess.run("/usr/bin/env", words + [":local:\(folder.path)/far"])
+        let settings = ["KHO_ARCHIVE_TO": ":local:\(folder.path)/far", "PATH": Self.searchPath]
+        let missing = try ChildProcess.run("/usr/bin/env", words, environment: settings)
         #expect(missing.status == 69 && missing.errors.contains("directory not found"), "\(missing.errors)")
         try FileAccess.makeFolders(folder.path + "/far/pieces")
-        let settings = ["KHO_ARCHIVE_TO": ":local:\(folder.path)/far", "PATH": Self.searchPath]
         #expect(try ChildProcess.run(Self.transport, ["list"], environment: settings).output == "pieces/\n")
     }
 
@@ -248,7 +248,7 @@ extension ProcessTests {
         try FileAccess.create(folder.path + "/rclone", Array(noting.utf8), mode: 0o755)
         func calls(for node: String) -> [Substring] {
             ((try? Files.text(log)) ?? "").split(separator: "\n").filter {
-                $0.contains(" rcat ") && $0.hasSuffix("/" + node)
+                $0.contains(" rcat ") && $0.contains("/\(node) ")
             }
         }
         try Files.write("1", to: ends + "/n1")

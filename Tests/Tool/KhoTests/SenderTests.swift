@@ -29,7 +29,7 @@ import Testing
         let whole = try play { _ in }
         #expect(whole.hasLostHistory && whole.kills == 0)
         for call in 0..<whole.store.calls { #expect(try play { $0.store.killAt = call }.kills == 1) }
-        for call in 0..<whole.diskCalls { #expect(try play { $0.killAtDiskCall = call }.kills == 1) }
+        for call in 1...whole.diskCalls { #expect(try play { $0.killAtDiskCall = call }.kills == 1) }
     }
 
     /// Such a sender believes that it has inspected the series.
@@ -118,8 +118,11 @@ private final class SenderRun {
         store.expiring = Self.series + "/2026-12-01"
         (written, index, senders, history) = (snapshot.written, snapshot.index, nil, 2)
         work(day: Int.random(in: 2...3, using: &random))
+        let wasSound = store.isSound
         store.isSound = true
-        for _ in 0..<2 { round() }
+        round()
+        // A power cut may put files back into the outbox, and a listing may be outdated by an expiry.
+        if kills > 0 || !wasSound { round() }
         for file in written { #expect(store.keeps(file.bytes, as: file.path) && !waits(file.path), "\(file.path)") }
         let note = "ends/" + Self.series
         #expect(store.files[note]?.bytes == disk.contents("/archive/" + note))

@@ -1,4 +1,5 @@
 import ArgumentParser
+import Catalogue
 import Core
 import Foundation
 import TestTraits
@@ -78,7 +79,16 @@ import Testing
     /// file, and is translated wherever a file is named (`PhraseTable.named`).
     private static let sentences = Vietnamese.entries.map(\.id).filter { (12..<40).contains($0.utf8.count) }
         .map { $0.replacing("@1", with: "7") }.filter { $0.allSatisfy { $0.isLowercase || $0 == " " || $0 == "7" } }
-        .filter { $0 != "standard input" }
+        .filter { $0 != "standard input" && NearestName.of($0, among: ObjectKind.allCases.map(\.name)) == nil }
+
+    /// Such a text gets a longer error than the others, so `sentences` has none.
+    @Test func aKindThatIsNearlyRightGetsItsHintInVietnamese() async throws {
+        let folder = try TemporaryFolder(prefix: "kho-texts")
+        defer { folder.remove() }
+        try makeFiles(for: "revocation 7", in: folder.path)
+        let found = await errors(["apply", "-f", "FOLDER/TEXT.yaml"], "revocation 7", folder.path, .vietnamese)
+        #expect(found.hasSuffix("; có phải ý bạn là \"revocation\"?"), "\(found)")
+    }
 
     /// One or two of them, joined as Kho joins sentences.
     private static func phrase(_ random: inout SeededRandom) -> String {

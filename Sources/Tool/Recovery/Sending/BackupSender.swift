@@ -28,7 +28,7 @@ package struct BackupSender {
         guard try delivery.deliver([("", names)]) else { return }
         guard let newest = uncopied, !store.isFolder else { return }
         // The copy stays as it is until the node has found its fetched pieces to be of its own history.
-        for piece in try folder.paths(below: "fetched/pieces", levels: 4) {
+        for piece in try folder.paths(below: "fetched/pieces", depth: 4) {
             if newest.hasPrefix(piece.split(separator: "/")[3] + "-") { return }
         }
         try store.copy(newest, to: "last/" + Self.lastName)

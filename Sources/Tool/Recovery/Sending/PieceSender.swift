@@ -39,12 +39,12 @@ package struct PieceSender {
     package mutating func send(at now: MonotonicTime) throws(CommandError) -> Bool {
         // The node makes a series' folder, then the piece, then the note. So they are read in the opposite order.
         var notes: [(series: String, bytes: [UInt8])] = []
-        for path in try folder.paths(below: "ends", levels: 3) {
+        for path in try folder.paths(below: "ends", depth: 3) {
             if let bytes = try folder.bytes(of: path) { notes.append((String(path.trimmingPrefix("ends/")), bytes)) }
         }
         var days: [OutboxDelivery.Waiting] = []
         for tree in PieceName.Tree.allCases {
-            for day in try folder.paths(below: "outbox/" + tree.rawValue, levels: 3) {
+            for day in try folder.paths(below: "outbox/" + tree.rawValue, depth: 3) {
                 let names = try folder.names(in: day).filter { $0.hasSuffix(".piece") }
                 days.append((String(day.trimmingPrefix("outbox/")), names))
             }

@@ -21,9 +21,14 @@ package struct RcloneStore: RemoteStore, Sendable {
     package let address: String
     private let programs: CapturedPrograms
 
-    package init(_ address: String, by programs: CapturedPrograms) {
-        self.address = address
+    /// The store that `KHO_ARCHIVE_TO` names.
+    package init(by programs: CapturedPrograms) throws(CommandError) {
+        address = Environment.value("KHO_ARCHIVE_TO") ?? ""
         self.programs = programs
+        // rclone takes anything without a colon for a local folder, and makes it. Files would count as stored there.
+        guard isFolder || address.contains(":") else {
+            throw .configuration("\(address) is no folder", remedy: "correct KHO_ARCHIVE_TO")
+        }
     }
 
     package var isFolder: Bool { address.hasPrefix("/") }

@@ -17,11 +17,11 @@ struct SenderFolder {
     }
 
     /// The paths that are exactly so many levels below a folder, without hidden ones.
-    func paths(below folder: String, levels: Int) throws(CommandError) -> [String] {
-        guard levels > 0 else { return [folder] }
+    func paths(below folder: String, depth: Int) throws(CommandError) -> [String] {
+        guard depth > 0 else { return [folder] }
         var found: [String] = []
         for name in try names(in: folder) where !name.hasPrefix(".") {
-            found += try paths(below: folder + "/" + name, levels: levels - 1)
+            found += try paths(below: folder + "/" + name, depth: depth - 1)
         }
         return found
     }
@@ -42,8 +42,8 @@ struct SenderFolder {
 
     /// The series that the node has written, each as `TREE/CLUSTER-ID/NODE`.
     func series() throws(CommandError) -> [String] {
-        try paths(below: PieceName.Tree.pieces.rawValue, levels: 2)
-            + paths(below: PieceName.Tree.logs.rawValue, levels: 2)
+        try paths(below: PieceName.Tree.pieces.rawValue, depth: 2)
+            + paths(below: PieceName.Tree.logs.rawValue, depth: 2)
     }
 
     /// The whole of a piece or a note; nil if there is no such file.

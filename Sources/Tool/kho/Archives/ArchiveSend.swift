@@ -16,19 +16,17 @@ extension ArchiveCommand {
         /// The series that the pieces' thread has inspected, which the backups' thread waits for.
         private static let inspected: Mutex<Set<String>> = Mutex([])
 
-        @Argument(help: "The node's archive folder.", completion: .directory)
-        var folder: String
-        @Argument(help: "The off-site store, as rclone names it.")
-        var store: String
         @Flag(help: "End after one round.")
         var once: Bool = false
 
         func run() throws {
-            try checkPlaces()
+            let folder = Environment.value("KHO_ARCHIVE_FOLDER") ?? ""
             let programs = CapturedPrograms()
+            let remote = try RcloneStore(by: programs)
+            try check(folder, besides: remote.address)
             let stage = CommandStage()
             stage.onSignal(programs.end)
-            let (archive, remote) = (ArchiveFolder(folder), RcloneStore(store, by: programs))
+            let archive = ArchiveFolder(folder)
             var pieces = PieceSender(from: archive, to: remote)
             if once {
                 defer { stage.yieldToSignal() }
@@ -51,13 +49,13 @@ extension ArchiveCommand {
             }
         }
 
-        private func checkPlaces() throws(CommandError) {
+        private func check(_ folder: String, besides store: String) throws(CommandError) {
             func resolved(_ path: String) -> String? {
                 guard let full = realpath(path + "/.", nil) else { return nil }
                 defer { free(full) }
                 return String(cString: full) + "/"
             }
-            guard let own = resolved(folder) else {
+            guard !folder.isEmpty, let own = resolved(folder) else {
                 throw .configuration(
                     "\(folder) is no folder", remedy: "set KHO_ARCHIVE_FOLDER to the node's [archive] folder")
             }
@@ -81,11 +79,8 @@ extension ArchiveCommand {
         static let configuration: CommandConfiguration = .init(
             abstract: "Print the names at the top of the off-site store.", shouldDisplay: false)
 
-        @Argument(help: "The off-site store, as rclone names it.")
-        var store: String
-
         func run() throws {
-            for file in try RcloneStore(store, by: CapturedPrograms()).confirmedListing(of: "") {
+            for file in try RcloneStore(by: CapturedPrograms()).confirmedListing(of: "") {
                 StandardStreams.write(file.name + (file.bytes == nil ? "/\n" : "\n"))
             }
         }
