@@ -238,6 +238,27 @@ extension ProcessTests {
         #expect(try ChildProcess.run(Self.transport, ["list"], environment: settings).output == "pieces/\n")
     }
 
+    @Test(.enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"))
+    func theMountPointOfAStoreTakesNoFiles() throws {
+        let folder = try TemporaryFolder(prefix: "kho-unmounted")
+        defer { folder.remove() }
+        let (near, far) = (folder.path + "/near", folder.path + "/far")
+        for path in [near + "/outbox", far] { try FileAccess.makeFolders(path) }
+        func send(_ name: String) throws -> Int32 {
+            try Files.write(name, to: near + "/outbox/" + name)
+            let settings = ["KHO_ARCHIVE_FOLDER": near, "KHO_ARCHIVE_TO": far, "PATH": Self.searchPath]
+            return try ChildProcess.run(Self.transport, ["send", "--once"], environment: settings).status
+        }
+        #expect(try send("n1-1.kho") == 0)
+        rename(far, far + ".disk")
+        try Files.makeFolder(far)
+        #expect(try send("n1-2.kho") == 78)
+        #expect(Files.names(in: far).isEmpty && Files.names(in: near + "/outbox") == ["n1-2.kho"])
+        rename(far + ".disk", far)
+        #expect(try send("n1-2.kho") == 0)
+        #expect(Files.names(in: far) == ["n1-1.kho", "n1-2.kho"])
+    }
+
     /// A stand-in for rclone notes its arguments.
     @Test func aChangedNoteWaitsAndNoUploadIsCheckedByItsVersion() async throws {
         let folder: TemporaryFolder = try TemporaryFolder(prefix: "kho-ends")

@@ -20,11 +20,17 @@ package struct RcloneStore: RemoteStore, Sendable {
     /// `REMOTE:BUCKET` of rclone, or an absolute path.
     package let address: String
     private let programs: CapturedPrograms
+    /// An empty file in the sender's folder, which says that this address has had files.
+    private let mark: String?
 
     /// The store that `KHO_ARCHIVE_TO` names.
-    package init(by programs: CapturedPrograms) throws(CommandError) {
-        address = Environment.value("KHO_ARCHIVE_TO") ?? ""
+    ///
+    /// - Parameter folder: the archive folder whose files are sent.
+    package init(for folder: String? = nil, by programs: CapturedPrograms) throws(CommandError) {
+        let address = Environment.value("KHO_ARCHIVE_TO") ?? ""
+        self.address = address
         self.programs = programs
+        mark = folder.map { OutboxDelivery.secondName(of: $0 + "/.store", for: Array(address.utf8)) }
         // rclone takes anything without a colon for a local folder, and makes it. Files would count as stored there.
         guard isFolder || address.contains(":") else {
             throw .configuration("\(address) is no folder", remedy: "correct KHO_ARCHIVE_TO")
@@ -94,6 +100,7 @@ package struct RcloneStore: RemoteStore, Sendable {
     /// rclone syncs nothing, so a power cut could take a file or its directories from a folder.
     package func sync(_ paths: [String]) throws(CommandError) {
         guard isFolder, let first = paths.first else { return }
+        try checkMounted()
         var all: Set<String> = [address]
         for parts in paths.map({ $0.split(separator: "/") }) {
             for end in parts.indices { all.insert(address + "/" + parts[...end].joined(separator: "/")) }
@@ -106,12 +113,24 @@ package struct RcloneStore: RemoteStore, Sendable {
     private func rclone(
         _ words: [String], input: [UInt8] = [], output: ([UInt8]) -> Void = { _ in }
     ) throws(CommandError) -> (status: Int32, errors: String) {
-        // rclone would make the folder of a disk that is not mounted, and files would count as stored there.
-        guard !isFolder || FileAccess.exists(address + "/.") else {
-            throw .configuration("\(address) is no folder", remedy: "mount it, or correct KHO_ARCHIVE_TO")
-        }
+        if isFolder { try checkMounted() }
         return try programs.run(
             "rclone", words + Self.patience, environment: Self.environment, input: input, output: output)
+    }
+
+    /// The folder of a disk that is not mounted is missing or empty. Files would count as stored there, and a lost history
+    /// would not be seen.
+    private func checkMounted() throws(CommandError) {
+        guard let names = try? SystemDisk.shared.names(in: address) else {
+            throw .configuration("\(address) is no folder", remedy: "mount it, or correct KHO_ARCHIVE_TO")
+        }
+        guard let mark, names.isEmpty == FileAccess.exists(mark) else { return }
+        guard !names.isEmpty else {
+            throw .configuration(
+                "\(address) has had files, and is now empty", remedy: "mount it; if its files are lost, delete \(mark)")
+        }
+        // A full disk must not stop the sending that frees it.
+        try? FileAccess.create(mark, [], mode: 0o640)
     }
 
     private func check(_ result: (status: Int32, errors: String), at path: String) throws(CommandError) {

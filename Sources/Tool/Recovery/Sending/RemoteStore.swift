@@ -74,7 +74,10 @@ extension RemoteStore {
 
     /// - Parameter details: the store's own words.
     package func failure(_ message: Message, at path: String, details: [Message] = []) -> CommandError {
-        let remedy: Message = "check the store's address, bucket, region and key, and this machine's clock"
+        let remedy: Message =
+            isFolder
+            ? "check the store's disk, its free space and its permissions"
+            : "check the store's address, bucket, region and key, and this machine's clock"
         return CommandError(8003, message, details: details, remedy: remedy, status: .unreachable)
             .at(address + "/" + path)
     }

@@ -42,7 +42,8 @@ struct SeriesInspection {
     func run() throws(CommandError) {
         let note = try storedNote()
         var isForeign = false
-        for (directory, file) in try lastPieces() + notedPiece(in: note ?? []) {
+        // The node takes the first lost piece that it finds for the end of that history.
+        for (directory, file) in try lastPieces().reversed() + notedPiece(in: note ?? []) {
             let bytes = try store.bytes(of: file, in: directory)
             let path = directory + "/" + PiecePath.originalName(of: file.name)
             // An interrupted upload leaves the beginning of an own piece.

@@ -22,7 +22,7 @@ extension ArchiveCommand {
         func run() throws {
             let folder = Environment.value("KHO_ARCHIVE_FOLDER") ?? ""
             let programs = CapturedPrograms()
-            let remote = try RcloneStore(by: programs)
+            let remote = try RcloneStore(for: folder, by: programs)
             try check(folder, besides: remote.address)
             let stage = CommandStage()
             stage.onSignal(programs.end)
