@@ -20,7 +20,7 @@ package struct RcloneStore: RemoteStore, Sendable {
     /// `REMOTE:BUCKET` of rclone, or an absolute path.
     package let address: String
     private let programs: CapturedPrograms
-    /// An empty file in the sender's folder, which says that this address has had files.
+    /// An empty file in the sender's folder, which says that a file was stored whole at this address.
     private let mark: String?
 
     /// The store that `KHO_ARCHIVE_TO` names.
@@ -106,6 +106,8 @@ package struct RcloneStore: RemoteStore, Sendable {
             for end in parts.indices { all.insert(address + "/" + parts[...end].joined(separator: "/")) }
         }
         try check(programs.run("sync", all.sorted(by: >)), at: first)
+        // A full disk must not stop the sending that frees it.
+        if let mark, !FileAccess.exists(mark) { try? FileAccess.create(mark, [], mode: 0o640) }
     }
 
     private static func lines(_ paths: [String]) -> [UInt8] { Array(paths.map { $0 + "\n" }.joined().utf8) }
@@ -124,13 +126,9 @@ package struct RcloneStore: RemoteStore, Sendable {
         guard let names = try? SystemDisk.shared.names(in: address) else {
             throw .configuration("\(address) is no folder", remedy: "mount it, or correct KHO_ARCHIVE_TO")
         }
-        guard let mark, names.isEmpty == FileAccess.exists(mark) else { return }
-        guard !names.isEmpty else {
-            throw .configuration(
-                "\(address) has had files, and is now empty", remedy: "mount it; if its files are lost, delete \(mark)")
-        }
-        // A full disk must not stop the sending that frees it.
-        try? FileAccess.create(mark, [], mode: 0o640)
+        guard let mark, names.isEmpty, FileAccess.exists(mark) else { return }
+        throw .configuration(
+            "\(address) has had files, and is now empty", remedy: "mount it; if its files are lost, delete \(mark)")
     }
 
     private func check(_ result: (status: Int32, errors: String), at path: String) throws(CommandError) {
