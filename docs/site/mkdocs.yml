@@ -17,6 +17,7 @@ nav:
   - Home: README.md
   - Get started:
       - quickstart.md
+      - key-value.md
       - share-a-dataset.md
       - concepts/how-it-works.md
       - concepts/access.md
@@ -44,8 +45,6 @@ nav:
       - operating/requirements.md
       - operating/install.md
       - operating/containers.md
-      - operating/compose.md
-      - operating/kubernetes.md
       - operating/encryption.md
       - operating/certificates.md
       - operating/members.md
