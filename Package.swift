@@ -352,8 +352,8 @@ let testTargets: [Target] = [
         "Tests/ProcessTests",
         uses: [
             "kho", "Demo", "Standalone", "Inquiries", "ClusterAdmin", "Authority", "Console", "DemoData", "kho-http",
-            "Imports", "Inference", "Localization", "Tabular", "khod", "NodeFiles", "Admission", "Archive",
-            "SegmentLog", "Store",
+            "Imports", "Inference", "Localization", "Tabular", "khod", "NodeFiles", "Admission", "Replay",
+            "Archive", "SegmentLog", "Store",
             "AdminClient", "AdminWire", "KhoClient", "Wire", "Transport", "Catalogue", "Records", "Cryptography",
             "JSON", "Core", "Faults", "Harness", "TestArchive", "TestTLS", "TestSupport", "TestSeed",
         ]),

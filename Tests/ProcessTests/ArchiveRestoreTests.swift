@@ -11,7 +11,7 @@ import Testing
 /// `kho archive list`, `kho node restore` and `kho node extract` on an archive.
 extension ProcessTests {
     /// An archive whose rights change after index 30, and two nodes that have never run.
-    @Processes private final class LostSite {
+    @Processes final class LostSite {
         let small: SmallCluster
         let archive: TestArchive
         /// Of the entries 11 to 20, 21 to 30, 31 to 40 and 41 to 50.
@@ -159,7 +159,8 @@ extension ProcessTests {
         )
         let moment: [String] = ["--at", "35", "--cluster-id", own],
             extract: [String] = site.extract + ["houses"] + moment
-        try site.expect(0, extract, says: "\(id) erased: 2", "--ignore-erasures-of")
+        try site.expect(2, extract, says: "\(id) erased: 2", "how it is related", "--ignore-erasures-of \(id)")
+        try site.expect(0, extract + ["--force"], says: "\(id) erased: 2", "are left out: 2")
 
         site.archive.now = trial.now
         try site.archive.erase("k22")

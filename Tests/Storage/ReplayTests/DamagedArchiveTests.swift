@@ -86,7 +86,10 @@ import Testing
         try archive.piece(11...20, alter: changing(20) { $0.time = LogTime(milliseconds: $0.time.milliseconds + 1) })
         try archive.piece(21...40, alter: wrongDigest(at: 20, scheme: 200))
         #expect(archive.failure() == "disagreement at 20 of 2 files")
-        #expect(try archive.account(after: LogIndex(10)).gaps.map(\.cause) == [.unproven])
+        #expect(
+            try archive.account(after: LogIndex(10)).gaps.map(\.history).map {
+                if case .preceding = $0 { true } else { false }
+            } == [true])
     }
 
     @Test func aPieceMustContinueTermAndTime() throws {

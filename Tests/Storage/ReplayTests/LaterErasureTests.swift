@@ -117,7 +117,7 @@ import Testing
             try other.erase(key)
             try other.piece(1...other.last.rawValue)
         }
-        #expect(try expect(left: ["b"]).unplaced.count == 1)
+        #expect(try expect(left: ["b"]).strangers.count == 1)
     }
 
     @Test func belowLevelFourAnErasureStopsAsInOlderReleases() throws {

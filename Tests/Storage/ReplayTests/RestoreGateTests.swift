@@ -255,7 +255,8 @@ import Testing
         #expect(account.seen.map(\.seen).max() == LogIndex(20))
         try archive.change(.principal, ["agency": "b", "code": "sys"], verb: .deactivate)
         try archive.piece(41...41)
-        #expect(try gate(after: LogIndex(15), of: archive).account.gaps.last?.cause == .unreplayed(hasBackup: true))
+        #expect(
+            try gate(after: LogIndex(15), of: archive).account.gaps.last?.history == .replay(line: 0, hasBackup: true))
     }
 
     @Test func aClusterWhosePiecesBeginLateDoesNotReachBack() throws {
@@ -268,24 +269,57 @@ import Testing
         #expect(try next.archived().beginning == LogIndex(40))
     }
 
-    /// Only backups state a descent, and those of 0.6.0 do not.
-    @Test func withoutAStatedDescentTheIndexesShowTheParent() throws {
-        let parent = try TestArchive.forty()
-        try parent.piece(11...40)
-        let child = try TestArchive(restoring: parent.store, seen: [], beside: parent)
-        let first = child.last.next.rawValue
-        try child.put("k", "v")
-        try child.piece(first...child.last.rawValue)
-        func branches() throws -> [ClusterID] {
-            let all = try ArchiveInventory(folder: parent.folder, key: parent.key).clusters
-            let own = try #require(all.first { $0.id == child.cluster })
-            #expect(own.descent == nil)
-            return GateAccount(after: own.source(at: child.last), among: all).histories.map(\.cluster.id)
-        }
-        #expect(try branches() == [])
-        try parent.erase("k")
-        try parent.piece(41...41)
-        #expect(try branches() == [parent.cluster])
+    /// The successor knows only an index of its parent, which either history may have reached.
+    @Test func aClaimWithoutATimeHoldsForEveryHistory() throws {
+        let lost = try TestArchive.forty()
+        try lost.piece(11...40)
+        let present = try TestArchive(rewinding: lost, to: lost.last)
+        try lost.fill(through: 50)
+        try lost.piece(41...50)
+        present.now += 3_600_000
+        try present.fill(through: 45)
+        try present.piece(41...45)
+        try present.erase("k15")
+        let seen = [Descent.Relative(present.cluster, seen: present.last)]
+        let child = try TestArchive(restoring: present.store, seen: seen, beside: lost)
+        try child.apply(nil)
+        try child.piece(child.log[0].index.rawValue...child.last.rawValue)
+        try child.backUp()
+        #expect(try lost.account(after: LogIndex(20)).gaps.map(\.indexes) == [LogIndex(46)...LogIndex(46)])
+    }
+
+    @Test(arguments: [false, true]) func aDamagedPieceBeyondAllHistoriesShowsAGap(isNoted: Bool) throws {
+        let lost = try TestArchive.forty()
+        try lost.piece(11...40)
+        let present = try TestArchive(rewinding: lost, to: lost.last)
+        try lost.erase("k15")
+        try lost.piece(41...41)
+        present.now += 3_600_000
+        try present.fill(through: 55)
+        try present.piece(41...43)
+        let last = try present.piece(51...55)
+        if isNoted { try present.noteEnds() }
+        truncate(last, 200)
+        #expect(try lost.account(after: LogIndex(20)).gaps.contains { $0.indexes == LogIndex(44)...LogIndex(55) })
+    }
+
+    /// The trial knows a higher index of its parent, but of the history that the parent has lost.
+    @Test func aTrialOfALostHistoryHasNotSeenTheEnd() throws {
+        let lost = try TestArchive.forty()
+        try lost.piece(11...40)
+        let present = try TestArchive(rewinding: lost, to: lost.last)
+        try lost.fill(through: 50)
+        try lost.piece(41...50)
+        let seen = [Descent.Relative(lost.cluster, seen: lost.last, at: lost.store.applied.time)]
+        let trial = try TestArchive(restoring: lost.store, seen: seen, beside: lost)
+        try trial.erase("k15")
+        try trial.piece(trial.last.rawValue...trial.last.rawValue)
+        try trial.backUp()
+        present.now += 3_600_000
+        try present.fill(through: 43)
+        try present.piece(41...43)
+        let account = try present.account(after: present.last)
+        #expect(try LaterErasures(account, in: lost.scratch).concurrent == [trial.cluster])
     }
 
     @Test func twoFoldersAreOneArchive() throws {

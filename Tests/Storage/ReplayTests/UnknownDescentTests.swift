@@ -5,7 +5,7 @@ import Testing
 
 @testable import Replay
 
-/// Clusters that release 0.6.0 has founded note no descent, so their indexes must show it.
+/// Clusters that release 0.6.0 has founded note no descent, and the gate does not guess it from their indexes.
 @Suite struct UnknownDescentTests {
     private let root: TestArchive
 
@@ -25,28 +25,30 @@ import Testing
         return child
     }
 
-    /// By cluster, the index after which its entries count for the end of this one.
-    private func starts(for archive: TestArchive) throws -> [ClusterID: LogIndex?] {
-        let clusters = try ArchiveInventory(folder: root.folder, key: root.key).clusters
-        #expect(clusters.allSatisfy { $0.descent == nil })
-        let branches = try archive.account(after: archive.last).histories.compactMap(\.branch)
-        return Dictionary(uniqueKeysWithValues: branches.map { ($0.cluster.id, $0.start) })
+    @Test(arguments: [20, 30] as [UInt64]) func theParentIsAStrangerOfWhichEverythingCounts(index: UInt64) throws {
+        let child = try restore(root, at: LogIndex(index))
+        let account = try child.account(after: child.last)
+        #expect(account.histories.map(\.branch?.isStranger) == [true])
+        #expect(account.histories.map(\.start) == [LogIndex(0)])
+        #expect(account.gaps.isEmpty)
     }
 
-    @Test func ofTheOnlyPossibleParentWhatFollowedThePartingCounts() throws {
-        let child = try restore(root, at: LogIndex(20))
-        #expect(try starts(for: child) == [root.cluster: LogIndex(20)])
+    @Test func whatAStrangerLacksIsAGapThoughItEndedEarlier() throws {
+        let child = try restore(root, at: root.last)
+        try root.fill(through: 35)
+        try root.piece(33...35)
+        #expect(try child.account(after: child.last).gaps.map(\.indexes) == [LogIndex(31)...LogIndex(32)])
     }
 
-    @Test func aParentThatWasRestoredToItsEndAddsNothing() throws {
-        #expect(try starts(for: restore(root, at: root.last)).isEmpty)
-    }
-
-    @Test func ofTwoPossibleParentsEverythingCounts() throws {
-        let other = try TestArchive(beside: root)
-        try other.fill(through: 30)
-        try other.piece(1...30)
-        let found = try starts(for: restore(root, at: LogIndex(20)))
-        #expect(found.count == 2 && found.values.allSatisfy { ($0 ?? LogIndex(0)) == LogIndex(0) })
+    @Test func anIgnoredStrangerIsSettledForTheNextRestoration() throws {
+        let child = try restore(root, at: root.last)
+        let all = try ArchiveInventory(folder: root.folder, key: root.key).clusters
+        let account = GateAccount(
+            after: try child.archived().source(at: child.last), among: all, ignoring: [root.cluster])
+        #expect(account.histories.isEmpty && account.gaps.isEmpty)
+        let next = try TestArchive(restoring: child.store, seen: account.seen, beside: root)
+        try next.apply(nil)
+        try next.backUp()
+        #expect(try next.account(after: next.last).histories.isEmpty)
     }
 }

@@ -4,8 +4,7 @@ import Store
 /// The entries of another history that some data has not taken into account, and how that history is related to it. It
 /// is of another cluster, or the data's own cluster has lost it.
 ///
-/// Descent decides which entries count. Times only tell a possible trial, and choose between two safe comparisons
-/// where the descent is unknown.
+/// Only a descent tells a kinship. Times only tell a possible trial.
 package struct Branch: Sendable {
     /// An entry of a cluster, with what that cluster's founding knew.
     package struct Source: Sendable {
@@ -33,10 +32,8 @@ package struct Branch: Sendable {
         case descendant
         /// The two have parted, so it may never have had some of the source's rights.
         case parted
-        /// Unknown, and it may be a descendant or a replacement.
-        case possiblyLater
-        /// Unknown, and it seems to have ended before the source. What has expired of it is no gap.
-        case probablyEarlier
+        /// No descent tells. It may be a successor, a trial or an ancestor, so all of it counts, and needs consent.
+        case unknown
     }
 
     package let cluster: ArchivedCluster
@@ -49,6 +46,7 @@ package struct Branch: Sendable {
     package let isPlaced: Bool
     /// Whether its log says that it has fenced the source's cluster.
     var hasFenced: Bool = false
+    /// The end of the source's cluster, unless a descent shows that the two never ran beside each other.
     private let endOfRival: LogTime?
     private let mayHaveReplaced: Bool
 
@@ -58,26 +56,32 @@ package struct Branch: Sendable {
     /// Whether it may have replaced the source's cluster.
     package var isSuccessor: Bool { hasFenced || mayHaveReplaced }
 
-    /// Whether it began while the source's cluster still ran.
+    /// Whether it began before the source's cluster ended. It may then be a trial.
     package var isConcurrent: Bool { rivalEnd.map { cluster.whole.start.time < $0 } ?? false }
 
-    /// Whether it is an older generation that has ended, so that its backups may have expired before its pieces.
-    package var isBygone: Bool { kinship == .probablyEarlier && rivalEnd == nil }
+    /// Whether neither a descent nor a fence shows that it has anything to do with the source.
+    package var isStranger: Bool { kinship == .unknown && !hasFenced }
 
     /// - Parameters:
     ///   - isForked: whether the line's cluster has other histories.
     ///   - descent: the source's.
-    init(
-        _ line: Histories.Line, isForked: Bool, besides source: Source, with descent: Descent?,
-        among clusters: [ArchivedCluster]
-    ) {
+    ///   - ownEnd: the last archived entry of the source's cluster.
+    init(_ line: Histories.Line, isForked: Bool, besides source: Source, with descent: Descent?, ownEnd: ArchivePoint?)
+    {
         cluster = line.cluster
-        let own = clusters.first { $0.id == source.cluster }
         let index = source.point.index
-        let inferred = own?.inferredAncestors(among: clusters)[cluster.id]
-        let inherited = cluster.id == source.cluster ? index : inferred
-        let known = descent?[cluster.id] ?? inherited.map { Descent.Relative(line.cluster.id, inherited: $0, seen: $0) }
-        let seen = isForked ? line.settled ?? known.map { min($0.seen, line.trunk) } : known?.seen
+        // What the source knows of this cluster, and what this cluster knows of the source's.
+        let itself = Descent.Relative(source.cluster, inherited: index, seen: index)
+        let ours = descent?[cluster.id] ?? (cluster.id == source.cluster ? itself : nil)
+        let theirs = cluster.descent?[source.cluster]
+        if let theirs, theirs.inherited >= index {
+            kinship = .descendant
+        } else {
+            kinship = ours != nil || cluster.descent?.cluster == cluster.id ? .parted : .unknown
+        }
+
+        // Of several histories, an index without a time settles only what all of them share.
+        let seen = isForked ? line.settled ?? ours.map { min($0.seen, line.trunk) } : ours?.seen
         isPlaced = !isForked || seen != LogIndex(0)
         start = isPlaced ? seen ?? cluster.beginning : nil
         let ancestry = [(source.cluster, index)] + (descent?.ancestors ?? []).map { ($0.cluster, $0.inherited) }
@@ -85,23 +89,15 @@ package struct Branch: Sendable {
             let shared = id == line.cluster.id ? seen ?? last : line.cluster.descent?[id]?.inherited ?? LogIndex(0)
             return (id, min(last, shared))
         }.first { $0.1 > LogIndex(0) }
-        let theirs = cluster.descent?[source.cluster]
-        if let theirs, theirs.inherited >= index {
-            kinship = .descendant
-        } else if inferred != nil, cluster.end.time <= source.point.time {
-            kinship = .probablyEarlier
-        } else if known != nil || cluster.descent?.cluster == cluster.id {
-            kinship = .parted
-        } else {
-            let mayDescend = cluster.firstArchived.rawValue >= index.rawValue &+ Founding.gap
-            kinship = mayDescend || cluster.end.time > source.point.time ? .possiblyLater : .probablyEarlier
-        }
-        let end = max(source.point.time, own?.end.time ?? .zero)
-        let knewTheEnd = theirs.map { $0.seen >= max(index, own?.end.index ?? index) } ?? false
-        let isAncestor = known.map { $0.inherited > LogIndex(0) } ?? false
-        let isYounger = cluster.generation > index.rawValue / Founding.gap
-        endOfRival = knewTheEnd || isAncestor || kinship == .probablyEarlier && !isYounger ? nil : end
-        mayHaveReplaced = knewTheEnd || known == nil && cluster.end.time > end
+
+        let end = max(source.point.time, ownEnd?.time ?? .zero)
+        let endIndex = max(index, ownEnd?.index ?? index)
+        // A higher index with an earlier time is of a history that the source's cluster has lost.
+        let times = (cluster.descent?.seenEntries ?? []).filter { $0.cluster == source.cluster && $0.seen >= endIndex }
+        let knewTheEnd = theirs.map { $0.seen >= endIndex } == true && (times.compactMap(\.time).max() ?? end) >= end
+        let isAncestor = ours.map { $0.inherited > LogIndex(0) } ?? false
+        endOfRival = knewTheEnd || isAncestor ? nil : end
+        mayHaveReplaced = knewTheEnd || ours == nil && cluster.end.time > end
     }
 }
 

@@ -2,7 +2,7 @@ import Catalogue
 import Core
 import Store
 
-/// Collects the catalogues that a branch has had. It replays only as far as the last change, one state at a time.
+/// Collects the catalogues that a branch has had since it parted. It replays only as far as the last change, one state at a time.
 struct BranchReplay {
     let branch: Branch
     /// Among them its ancestors are sought.
@@ -42,7 +42,7 @@ struct BranchReplay {
             }
         }
         add(last.catalogue)
-        if lacksBase, branch.kinship != .probablyEarlier { return nil }
+        if lacksBase { return nil }
         replay = nil
         if let (id, index) = branch.parting, last.catalogue.policyIndex > start {
             history?.common = try catalogue(at: index, of: id)
@@ -53,12 +53,9 @@ struct BranchReplay {
     /// The catalogue at the branch's start, or else the nearest before it.
     private func base(at start: LogIndex) throws(ReplayError) -> Catalogue? {
         let cluster = branch.cluster
-        var places = start == cluster.beginning ? [] : [(cluster.id, start)]
-        if branch.kinship == .parted {
-            places += cluster.descent?.ancestors.map { ($0.cluster, $0.inherited) } ?? []
-        } else if start.rawValue > Founding.gap {
-            places += clusters.map { ($0.id, LogIndex(start.rawValue - Founding.gap)) }
-        }
+        let places =
+            (start == cluster.beginning ? [] : [(cluster.id, start)])
+            + (cluster.descent?.ancestors.map { ($0.cluster, $0.inherited) } ?? [])
         for (id, index) in places { if let found = try catalogue(at: index, of: id) { return found } }
         return nil
     }

@@ -40,8 +40,8 @@ package struct LaterErasures: Sendable {
     package private(set) var presumed: Int = 0
     /// The other clusters that erased while this one still ran. They are not its successors, and may be trials.
     package private(set) var concurrent: [ClusterID] = []
-    /// The other clusters whose descent the archive does not show. All their erasures count.
-    package private(set) var unplaced: [ClusterID] = []
+    /// The other clusters of which nothing shows how they are related. All their erasures count.
+    package private(set) var strangers: [ClusterID] = []
 
     /// Replays those parts of each history that ask for erasures.
     package init(_ account: GateAccount, in scratch: String) throws(ReplayError) {
@@ -52,7 +52,7 @@ package struct LaterErasures: Sendable {
                 if let end = branch.rivalEnd, history.requests.contains(where: { $0.time < end }) {
                     concurrent.append(id)
                 }
-                if branch.kinship == .probablyEarlier || branch.kinship == .possiblyLater { unplaced.append(id) }
+                if branch.isStranger { strangers.append(id) }
             }
             try judge(history, in: scratch)
         }

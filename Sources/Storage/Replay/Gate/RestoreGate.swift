@@ -54,12 +54,12 @@ package struct RestoreGate: Sendable {
                 try LaterHistory(of: history.cluster, after: history.start, in: scratch)
             }
             var next = Continuation(cluster: history.cluster, history: last, branch: history.branch)
-            if let last, let branch = history.branch, branch.kinship == .parted || branch.kinship == .probablyEarlier {
+            if let last, let branch = history.branch, branch.kinship == .parted {
                 next.catalogues = try BranchReplay(branch: branch, clusters: account.lines, scratch: scratch)
                     .history(endingWith: last)
             }
             let replayed = last?.end.index ?? history.start
-            if history.branch?.isBygone != true, !history.cluster.catalogueEntries(after: replayed).isEmpty {
+            if !history.cluster.catalogueEntries(after: replayed).isEmpty {
                 next.unreplayedAfter = replayed
                 self.account.noteUnreplayed(history, after: last?.end)
             }

@@ -71,18 +71,6 @@ extension ArchivedCluster {
         clusters.compactMap { $0.descent?[id]?.seen }.filter { $0 >= end.index }.max()
     }
 
-    /// Its ancestors' last inherited entries, as far as the indexes show them. For a founding that noted no descent.
-    func inferredAncestors(among clusters: [ArchivedCluster]) -> [ClusterID: LogIndex] {
-        guard descent?.cluster != id, let first = beginning?.rawValue, first > Founding.gap else { return [:] }
-        let parting = LogIndex(first - Founding.gap)
-        let fitting = clusters.filter { $0.firstArchived <= parting && $0.generation + 1 == generation }
-        guard fitting.count == 1 else { return [:] }
-        return fitting[0].inferredAncestors(among: clusters).merging([fitting[0].id: parting]) { $1 }
-    }
-
-    /// The number of restorations that led to it.
-    var generation: UInt64 { end.index.rawValue / Founding.gap }
-
     /// The first of a node's last entries that the cluster has replaced by one of a later term, as it does with those
     /// of a deposed leader; nil if the archive shows none.
     package func firstReplaced(among tail: [LogPosition]) -> LogIndex? {

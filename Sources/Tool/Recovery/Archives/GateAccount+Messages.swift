@@ -9,7 +9,7 @@ extension GateAccount {
     package var gapLines: [Message] {
         var lines: [Message] = []
         let trials =
-            histories.filter { $0.branch?.isConcurrent == true }.map(\.cluster.id)
+            histories.filter { $0.branch?.isConcurrent == true || $0.branch?.isStranger == true }.map(\.cluster.id)
             + gaps.map(\.cluster).filter { id in id != source.cluster && !self.lines.contains { $0.id == id } }
         let hints = trials.map { Message("if the other cluster was a trial: --ignore-erasures-of \($0.description)") }
         for line in gaps.flatMap(\.lines) + (gaps.isEmpty ? [] : hints) where !lines.contains(line) {
@@ -26,7 +26,7 @@ extension GateAccount {
         guard !lines.isEmpty else { return }
         guard force else {
             let isInStore = gaps.contains {
-                if case .otherHistory(.noted(_, let end)) = $0.cause { end.place == .store } else { false }
+                if case .lost(.noted(_, let end)) = $0.history { end.place == .store } else { false }
             }
             let remedy = ArchiveFault.remedy(
                 for: gaps.flatMap(\.faults),
@@ -66,24 +66,31 @@ extension GateAccount {
     }
 }
 
-extension HistoryAccount.Gap {
+extension Branch {
+    /// The two ways past the changes of a cluster whose kinship is unknown.
+    package static func adviceOnStranger(_ id: ClusterID) -> Message {
+        "--force if it has replaced this cluster; --ignore-erasures-of \(id.description) if it is older, or a trial"
+    }
+}
+
+extension Gap {
     /// What is missing, when it was written, and the damaged files.
     var lines: [Message] {
         let first = Moment.index(indexes.lowerBound).phrase
         let last = Moment.index(indexes.upperBound).phrase
         let id = cluster.description
-        switch cause {
-        case .otherHistory(let fork):
+        switch history {
+        case .lost(let fork):
             return [
                 "cluster \(id) has two histories, and only one of them is in reach", HistoryFork.finding, fork.evidence,
             ] + period
-        case .unproven:
+        case .preceding:
             return ["cluster \(id) was put back, and nothing shows that it has all entries through \(last)"] + period
-        case .unreplayed(let hasBackup):
+        case .replay(_, let hasBackup):
             let advice: [Message] =
                 hasBackup ? [] : ["it has no backup: start its node with its data again, and take one"]
             return ["cluster \(id) has changes of rights that cannot be replayed"] + period + advice
-        case .missing(let faults):
+        case .files, .absent, .noted:
             let missing: Message =
                 indexes.lowerBound > LogIndex(0)
                 ? "cluster \(id) has no piece from \(first) to \(last)"

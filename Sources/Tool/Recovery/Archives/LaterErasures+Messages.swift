@@ -6,9 +6,14 @@ import Store
 
 extension LaterErasures {
     /// Returns the number of removed records. It names the other clusters that erased some, and needs `--force` for one
-    /// that ran beside this one, and to keep a record whose erasure is in doubt.
+    /// that ran beside this one or is a stranger, and to keep a record whose erasure is in doubt.
     package func admit(_ all: [Removal], in cluster: ClusterID, force: Bool) throws(CommandError) -> Int {
         let foreign: [Removal] = all.filter { $0.cluster != cluster && $0.records > 0 }
+        if !force, let id = foreign.map(\.cluster).first(where: strangers.contains) {
+            throw .checkFailed(
+                "another cluster of this name has erased records, and the archive does not show how it is related",
+                details: foreign.map(\.line), remedy: Branch.adviceOnStranger(id))
+        }
         if !force, let id = foreign.map(\.cluster).first(where: concurrent.contains) {
             throw .checkFailed(
                 "another cluster of this name erased records while this one still ran, so it may be a trial",
@@ -24,7 +29,7 @@ extension LaterErasures {
             for line in rewritten { StandardStreams.tell("  \(line)") }
         }
         for removal in foreign { StandardStreams.warn(removal.line) }
-        for id in unplaced where foreign.contains(where: { $0.cluster == id }) {
+        for id in strangers where foreign.contains(where: { $0.cluster == id }) {
             StandardStreams.warn("the archive does not show where \(id.description) parted, so all its erasures count")
         }
         if !foreign.isEmpty {
