@@ -69,7 +69,8 @@ private struct Command: Decodable {
     let arguments: [Argument]?
 
     var path: String { ((superCommands ?? []) + [commandName]).joined(separator: " ") }
-    var children: [Command] { (subcommands ?? []).filter { $0.commandName != "help" } }
+    /// Those that only Kho's scripts run have no text.
+    var children: [Command] { (subcommands ?? []).filter { $0.commandName != "help" && $0.abstract != nil } }
 
     /// The arguments without those that the parser adds everywhere, and without private ones, which have no text.
     var shown: [Argument] {

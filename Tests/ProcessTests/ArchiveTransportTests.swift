@@ -183,29 +183,12 @@ extension ProcessTests {
             #expect(try fetch(to: copy) == 0)
             for name in ["/ends/n1", "/pieces/1-2.piece"] { #expect(try Files.text(copy + name) == text) }
         }
-        #expect(try fetch(to: far + "/pieces") == 73)
+        #expect(try fetch(to: far + "/pieces") == 64)
+        unlink(far + "/pieces/1-2.piece")
+        #expect(try fetch(to: copy) == 78)
         FileAccess.removeTree(far)
         #expect(try fetch(to: copy) == 69)
         #expect(!Files.exists(copy))
-    }
-
-    @Test(.enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"))
-    func aDrillCopiesNoSkippedDayAndNoOldBackup() throws {
-        let folder = try TemporaryFolder(prefix: "kho-fill")
-        defer { folder.remove() }
-        let (near, far, copy) = (folder.path + "/near", folder.path + "/far", folder.path + "/copy")
-        let days = ["logs/c/q1/2026-01-01", "pieces/c/n1/2026-12-30", "logs/c/q1/2026-12-31", "pieces/c/n1/2026-12-31"]
-        for path in days.map({ far + "/" + $0 }) + [near] { try FileAccess.makeFolders(path) }
-        let names = days.map { $0 + "/1.piece" } + ["n1-old.kho", "n1-kept.kho"]
-        for path in names.map({ far + "/" + $0 }) + [near + "/n1-kept.kho"] { try Files.write("x", to: path) }
-        func fill(without skipped: [String]) throws -> [Bool] {
-            let settings = ["KHO_ARCHIVE_TO": ":local:" + far, "KHO_ARCHIVE_FOLDER": near, "PATH": Self.searchPath]
-            let result = try ChildProcess.run(Self.transport, ["fill", copy] + skipped, environment: settings)
-            #expect(result.status == 0, "\(result.errors)")
-            return names.map { Files.exists(copy + "/" + $0) }
-        }
-        #expect(try fill(without: Array(days.prefix(2))) == [false, false, true, true, false, true])
-        #expect(try fill(without: []) == [true, true, true, true, false, true])
     }
 
     /// rclone reads a file whose HEAD request fails as empty, and ends with 0. A stand-in does that for each file.

@@ -61,20 +61,6 @@ is_stale() {
         [ "$(cat "$marks/$1" 2>/dev/null)" = "$(property "$1" InvocationID)" ]
 }
 
-# audits DIRECTORY COMMAND...: runs the command with each audit file of a directory that was set aside, and
-# the name under which the node reads it as a rotated file. That name stays the same from move to move.
-audits() {
-    local path name
-    for path in "$1"/audit.jsonl "$1"/audit.jsonl[.-][0-9]*; do
-        [ -s "$path" ] || continue
-        name=$data/audit.jsonl-$(date -u -r "$path" +%Y%m%d)-$(stat -c %i "$path")
-        case $path in *.gz | *.xz | *.bz2 | *.zst | *.lz4 | *.zip) name+=.${path##*.} ;; esac
-        "${@:2}" "$path" "$name" || return
-    done
-}
-is_kept() { [ "$1" -ef "$2" ]; }
-keep() { is_kept "$1" "$2" || { as_kho ln -T "$1" "$2" && sync $data; }; }
-
 # look HOST FILE...: prints a line for each fact.
 look() {
     local name path
@@ -108,9 +94,7 @@ look() {
         [ ! -f "$path" ] || echo "secret $path $(sha256sum <"$path")"
     done
     [ ! -f $key ] || echo "keys $(kho node backup-key $key --show -o json 2>/dev/null | hex)"
-    for path in "$data".[0-9]*; do
-        if audits "$path" is_kept; then echo "aside $path"; else echo "unkept $path"; fi
-    done
+    for path in "$data".[0-9]*; do echo "aside $path"; done
     [ ! -f /var/lib/kho/replaced ] || echo "founded $(stat -c %Y /var/lib/kho/replaced)"
     echo "time $(date +%s%3N)"
 }
@@ -230,10 +214,7 @@ start_unit() {
 
 # start [FOLDER]: FOLDER is that of a query node's disclosure log.
 start() {
-    local old
     [ -e $data/identity ] || kho node new $config >&2
-    # The next look tells of a failure, which must not keep the node from serving.
-    for old in "$data".[0-9]*; do audits "$old" keep || true; done
     if [ -n "${1:-}" ] && [ -z "$(ls -A "$1" 2>/dev/null)" ]; then
         (put_back) || echo incomplete
         [ -z "$(ls -A "$1" 2>/dev/null)" ] || echo returned
@@ -254,7 +235,7 @@ stop() {
 
 set_aside() {
     systemctl stop khod
-    [ ! -e $data ] || { mv -T $data "$data.$stamp" && sync /var/lib/kho; }
+    as_kho kho node set-aside $data
 }
 
 # kho-archive goes on, since the store may lack the last files.
@@ -357,22 +338,9 @@ recover() {
 # replace ID...: notes the clusters that the next one on this machine replaces.
 replace() { printf '%s\n' "$@" >/var/lib/kho/replaced && sync /var/lib/kho{/replaced,}; }
 
-give_back() {
-    [ -e $data.before ] || return 0
-    [ ! -e $data ] || rmdir $data 2>/dev/null || mv -T $data "$(mktemp -u "$data.$stamp.XXX")"
-    mv -T $data.before $data
-}
-
-# If the restoration fails, the node gets its data back. After a power cut, the next one begins with that.
 restore() {
-    local status=0
     mount_store
-    [ -e $data/identity ] || give_back
-    [ ! -e $data.before ] || mv -T $data.before "$data.$stamp.0"
-    [ ! -e $data/state ] || mv -T $data $data.before
-    as_kho kho node restore "$archive" --backup-key $key --config $config -o json "$@" || status=$?
-    if [ $status != 0 ]; then give_back; elif [ -e $data.before ]; then mv -T $data.before "$data.$stamp"; fi
-    return $status
+    as_kho kho node restore "$archive" --backup-key $key --config $config --replace -o json "$@"
 }
 
 is_this_node() { grep -qF "\"$node\"" $config && grep -qF -- "$(sed -n 2p /etc/kho/ca.crt)" "$bundle/file-0"; }
@@ -397,5 +365,7 @@ if [ "${arguments[2]}" != reach ]; then
     install -d -m 700 $marks
     exec 9>$marks/action
     flock -w 120 9 || exit 75
+    # After a power cut, the machine has its old data or its restored data before anything else looks at it.
+    [[ ! -e $data.new && ! -e $data.replacing ]] || as_kho kho node set-aside --resume $data >&2 || true
 fi
 "${arguments[@]:2}"

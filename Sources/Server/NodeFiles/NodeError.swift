@@ -31,6 +31,8 @@ package enum NodeError: WriteError, CustomStringConvertible {
     case store(StoreError)
     /// `kho node restore` was interrupted there.
     case restoring(path: String)
+    /// A restoration has not finished to put another directory there.
+    case replacing(path: String)
     /// The configuration requires encryption, and a place is exposed.
     case unencrypted(finding: String)
     /// Another node has heard this directory's original beside it.
@@ -47,6 +49,7 @@ package enum NodeError: WriteError, CustomStringConvertible {
         case let .noDirectory(path): "\(path) is not the data directory of a node"
         case let .recovering(path): "kho node recover was interrupted in \(path)"
         case let .restoring(path): "kho node restore was interrupted in \(path)"
+        case let .replacing(path): "a restoration has not finished to replace \(path)"
         case let .networkFileSystem(path, name): "\(path) is on a network file system (\(name)), where file locks and memory maps are not reliable"
         case let .wrongCertificate(path, says, expected): "\(path): the certificate says \(says), but this node needs \(expected)"
         case let .unencrypted(finding): EncryptionPolicy.refusal(finding)
@@ -86,7 +89,7 @@ package enum NodeError: WriteError, CustomStringConvertible {
         case .store: 8112
         case .networkFileSystem: 8113
         case .noDirectory: 8114
-        case .recovering, .restoring: 8115
+        case .recovering, .restoring, .replacing: 8115
         case .unencrypted: 8116
         case .copy: 8117
         case .noVolume: 8118
@@ -106,6 +109,7 @@ package enum NodeError: WriteError, CustomStringConvertible {
         case .noDirectory: "mount its disk, or kho node new if it never had data"
         case .recovering: "repeat kho node recover"
         case .restoring: "repeat kho node restore"
+        case .replacing: "repeat the command that restores"
         case .networkFileSystem: "set data in the configuration to a directory on a local disk"
         case .wrongCertificate: "issue a certificate with kho cert node --name NAME, where NAME is the name in the configuration"
         case .unencrypted: EncryptionPolicy.remedy
@@ -127,7 +131,7 @@ package enum NodeError: WriteError, CustomStringConvertible {
     package var exitCode: Int32 {
         switch self {
         case .file, .damaged, .replica, .log, .store: 74
-        case .inUse, .noDirectory, .recovering, .restoring: 75
+        case .inUse, .noDirectory, .recovering, .restoring, .replacing: 75
         case .foreignDirectory, .networkFileSystem, .wrongCertificate, .transport, .peers, .listen, .unencrypted, .copy, .noVolume: 78
         }
     }

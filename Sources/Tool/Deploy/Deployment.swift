@@ -133,12 +133,8 @@ extension Session {
         }
         for machine in found.machines {
             let name = machine.name
-            let unkept = machine.report.all("unkept")
-            for path in machine.report.all("aside") + unkept {
+            for path in machine.report.all("aside") {
                 StandardStreams.warn("no erasure reaches \(path) on \(name): delete it when the cluster is healthy")
-            }
-            for path in unkept {
-                StandardStreams.warn("first keep \(path)/audit.jsonl* of \(name), whose acts kho audit may lack")
             }
         }
     }

@@ -192,7 +192,10 @@ package struct Restoration {
         // The new cluster knows only the cluster of its data as a predecessor, which need not be the one that ran last.
         let others = session.found.machines.filter { $0.cluster != nil && $0.name != founder }.map(\.name)
         if !wasArchived { try session.withholdArchive(droppingTrial: trial) }
-        try await session.run((others.isEmpty ? [] : [.setAside(others)]) + [.start([founder])])
+        // Their own kho sets their data aside.
+        let outdated = try session.situation().machines.filter { others.contains($0.name) && !$0.hasPackages }
+        let steps = [Step.install(outdated.map(\.name)), .setAside(others), .start([founder])]
+        try await session.run(steps.filter { !$0.nodes.isEmpty })
         if source?.node != nil {
             StandardStreams.note("when the cluster is healthy, delete /var/lib/kho/data/lost on \(founder)")
         }

@@ -30,7 +30,9 @@ import Testing
         let page = Page(
             command: path.joined(separator: " "), hasAbstract: !command.configuration.abstract.isEmpty,
             text: Kho.helpMessage(for: command, includeHidden: true, columns: HelpPage.unwrapped))
-        return [page] + command.configuration.subcommands.flatMap { pages(of: $0, path: path + [$0._commandName]) }
+        // Those that only Kho's scripts run have no help.
+        let below = command.configuration.subcommands.filter { $0.configuration.shouldDisplay || !$0.configuration.abstract.isEmpty }
+        return [page] + below.flatMap { pages(of: $0, path: path + [$0._commandName]) }
     }
 
     @Test func everyCommandExplainsItself() {

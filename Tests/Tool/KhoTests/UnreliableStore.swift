@@ -53,7 +53,29 @@ final class UnreliableStore: RemoteStore {
                 found[parts[0]] = StoredFile(name: parts[0], bytes: bytes, storedAt: String(1_000_000 + file.time))
             }
         }
-        let all = found.values.sorted { $0.name < $1.name }
+        return omitting(found.values.sorted { $0.name < $1.name })
+    }
+
+    func paths(below folder: String) throws(CommandError) -> [String] {
+        try call {}
+        return omitting(files.keys.filter { $0.hasPrefix(folder + "/") }.sorted())
+    }
+
+    func download(_ paths: [String], to folder: String) throws(CommandError) {
+        for path in paths {
+            try call {
+                guard let bytes = files[path]?.bytes, !isUnlucky() else { return }
+                var above = folder
+                for name in path.split(separator: "/").dropLast() {
+                    above += "/" + name
+                    _ = try? disk.makeFolder(above)
+                }
+                disk.absorb(folder + "/" + path, bytes)
+            }
+        }
+    }
+
+    private func omitting<T>(_ all: [T]) -> [T] {
         hasOmitted = !hasOmitted && isUnlucky()
         return hasOmitted ? Array(all.prefix(Int.random(in: 0...all.count, using: &random))) : all
     }

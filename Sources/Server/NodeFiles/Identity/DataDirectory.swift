@@ -19,6 +19,7 @@ package struct DataDirectory: Sendable {
     ///   mounted; then nothing is made.
     package init(_ configuration: NodeConfiguration, mayBegin: Bool = true) throws(NodeError) {
         path = configuration.data
+        guard FileAccess.isMissing(Self.hold(on: path)) else { throw .replacing(path: path) }
         // The key may lie on the same disk, and is then not what the administrator must look for.
         if !mayBegin, [path, configuration.tls.key].allSatisfy(FileAccess.isMissing) { throw .noDirectory(path: path) }
         tls = try NodeCertificate.read(configuration)
@@ -34,6 +35,13 @@ package struct DataDirectory: Sendable {
             case let .system(operation, code): throw .file(FileError(operation: operation, path: file, code: code))
             }
         }
+        // A restoration may have decided while it had the lock.
+        guard FileAccess.isMissing(Self.hold(on: path)) else { throw .replacing(path: path) }
+    }
+
+    /// While this file exists, a restoration replaces the directory, and no node may start on it.
+    package static func hold(on path: String) -> String {
+        String(path.reversed().drop { $0 == "/" }.reversed()) + ".replacing"
     }
 
     /// Whether a node's files are there, or may be: a lack of permission is reported when they are opened. An empty
@@ -105,7 +113,8 @@ package struct DataDirectory: Sendable {
         return start + (name(data).flatMap { $0 == "data" ? nil : $0 + "-" } ?? "") + sibling
     }
 
-    static func folder(above path: String) -> String {
+    /// The folder that has this one.
+    package static func folder(above path: String) -> String {
         let parts = path.utf8.split(separator: UInt8(ascii: "/")).map { String(decoding: $0, as: UTF8.self) }
         let above = parts.dropLast().joined(separator: "/")
         return path.utf8.starts(with: "/".utf8) ? "/" + above : above.isEmpty ? "." : above

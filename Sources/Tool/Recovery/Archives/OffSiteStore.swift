@@ -26,14 +26,8 @@ package enum OffSiteStore {
         return inventory
     }
 
-    /// Has the transport copy the files that a drill of these days reads into a directory.
-    package static func fill(_ directory: String, with days: DrillDays, by script: String) throws(CommandError) {
-        let child = try? ChildProcess(script, ["fill", directory] + days.skippedFolders.sorted(), isAttached: true)
-        guard child?.wait() == 0 else { throw .unanswered(directory, details: []) }
-    }
-
     /// The transport beside this program, or else on the `PATH`.
-    private static var script: String? {
+    package static var script: String? {
         let path = (Environment.value("PATH") ?? "").split(separator: ":").map { String($0) }
         return ([InstalledPrograms.folder] + path).map { $0 + "/" + transport }.first { access($0, X_OK) == 0 }
     }

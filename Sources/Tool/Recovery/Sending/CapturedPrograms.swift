@@ -21,8 +21,17 @@ package final class CapturedPrograms: Sendable {
         for pid in running.withLock({ $0.take() }) ?? [] { kill(pid, SIGTERM) }
     }
 
+    /// Runs a program with this process's streams, and returns its status. Blocks.
+    package func runAttached(_ program: String, _ words: [String]) throws(CommandError) -> Int32 {
+        let child: ChildProcess
+        do throws(ProcessError) { child = try ChildProcess(program, words, isAttached: true) } catch {
+            throw .file(.relayed(error.description))
+        }
+        return wait(for: child) {}
+    }
+
     /// Blocks until the program has ended. The program must read all of `input` before it writes much.
-    func run(
+    package func run(
         _ program: String, _ words: [String], environment: [String: String] = [:], input: [UInt8] = [],
         output: ([UInt8]) -> Void = { _ in }
     ) throws(CommandError) -> (status: Int32, errors: String) {
@@ -44,21 +53,28 @@ package final class CapturedPrograms: Sendable {
             }
         }
         defer { close(errors.own) }
+        var said: [UInt8] = []
+        let status = wait(for: child) {
+            // A program that ends early says why by its status.
+            var rest = input[...]
+            while !rest.isEmpty {
+                let count = rest.withUnsafeBytes { send(data.own, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
+                if count >= 0 { rest = rest.dropFirst(count) } else if errno != EINTR { break }
+            }
+            shutdown(data.own, Int32(SHUT_WR))
+            said = Self.drain(data.own, into: output, errors: errors.own)
+        }
+        return (status, String(decoding: said, as: UTF8.self))
+    }
+
+    private func wait(for child: ChildProcess, after talk: () -> Void) -> Int32 {
         let pid = child.pid
         if running.withLock({ $0?.insert(pid) }) == nil { child.signal(SIGTERM) }
         defer { running.withLock { _ = $0?.remove(pid) } }
-
-        // A program that ends early says why by its status.
-        var done = 0
-        while done < input.count {
-            let count = input[done...].withUnsafeBytes { send(data.own, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
-            if count >= 0 { done += count } else if errno != EINTR { break }
-        }
-        shutdown(data.own, Int32(SHUT_WR))
-        let said = Self.drain(data.own, into: output, errors: errors.own)
+        talk()
         let status = child.wait()
         // Some programs end with 0 when they are asked to.
-        return (running.withLock { $0 == nil } ? 128 + SIGTERM : status, String(decoding: said, as: UTF8.self))
+        return running.withLock { $0 == nil } ? 128 + SIGTERM : status
     }
 
     /// Reads both until they are closed, and returns the end of the second.

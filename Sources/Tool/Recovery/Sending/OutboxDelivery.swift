@@ -150,6 +150,6 @@ struct OutboxDelivery {
         do throws(DiskError) {
             if let failure { throw failure }
             return try !isEqual ? .different : own.size() == offset ? .same : .beginning
-        } catch { throw CommandError(archiveFolder: error) }
+        } catch { throw CommandError(disk: error) }
     }
 }

@@ -43,18 +43,8 @@ package struct RcloneStore: RemoteStore, Sendable {
     private var writing: [String] { isFolder ? [] : ["--ignore-checksum"] }
 
     package func list(_ folder: String) throws(CommandError) -> [StoredFile] {
-        // With these options rclone sends no request for each file. SeaweedFS lists a folder only with a final slash.
-        let target = address + "/" + (folder.isEmpty ? "" : folder + "/")
-        let words = ["lsjson", "--no-mimetype", "--use-server-modtime", target] + Self.reading
-        var text: [UInt8] = []
-        let result = try rclone(words) { text += $0 }
-        if result.status == Self.noFolder, !folder.isEmpty {
-            // A bucket that does not exist gives the same status.
-            _ = try list("")
-            return []
-        }
-        try check(result, at: folder)
-        guard let entries = (try? JSONReader.document(text, file: target))?.array else {
+        guard let text = try listing(["lsjson", "--no-mimetype", "--use-server-modtime"], of: folder) else { return [] }
+        guard let entries = (try? JSONReader.document(text, file: folder))?.array else {
             throw failure("the listing is incomplete", at: folder)
         }
         return entries.map { entry in
@@ -63,6 +53,33 @@ package struct RcloneStore: RemoteStore, Sendable {
                 bytes: entry["IsDir"] == true ? nil : entry["Size"]?.int.map(Int.init),
                 storedAt: entry["ModTime"]?.string ?? "")
         }
+    }
+
+    package func paths(below folder: String) throws(CommandError) -> [String] {
+        let text = try listing(["lsf", "--recursive", "--files-only"], of: folder) ?? []
+        return text.split(separator: UInt8(ascii: "\n")).map { folder + "/" + String(decoding: $0, as: UTF8.self) }
+    }
+
+    /// Nil if there is no such folder. With the callers' options rclone sends no request for each file.
+    private func listing(_ words: [String], of folder: String) throws(CommandError) -> [UInt8]? {
+        // SeaweedFS lists a folder only with a final slash.
+        let target = address + "/" + (folder.isEmpty ? "" : folder + "/")
+        var text: [UInt8] = []
+        let result = try rclone(words + [target] + Self.reading) { text += $0 }
+        if result.status == Self.noFolder, !folder.isEmpty {
+            // A bucket that does not exist gives the same status.
+            _ = try list("")
+            return nil
+        }
+        try check(result, at: folder)
+        return text
+    }
+
+    /// The files are sealed, so their readers find damage without the ETag.
+    package func download(_ paths: [String], to folder: String) throws(CommandError) {
+        let words = ["copy", "--checksum", "--ignore-checksum", "--use-server-modtime", "--transfers", "16"]
+        let input = Self.lines(paths)
+        try check(rclone(words + ["--files-from-raw", "-", address, folder], input: input), at: "")
     }
 
     package func download(_ path: String, _ take: ([UInt8]) -> Void) throws(CommandError) {

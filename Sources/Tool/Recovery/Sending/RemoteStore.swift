@@ -17,7 +17,7 @@ package struct StoredFile: Equatable, Sendable {
     }
 }
 
-/// The off-site store as the sender uses it. Paths are relative to its top. All methods block.
+/// The off-site store as the sender and `StoreCopy` use it. Paths are relative to its top. All methods block.
 ///
 /// A call that throws may have taken effect. A call that returns may have left something out, so the sender reads only
 /// through `confirmedListing` and `read(_:in:_:)`.
@@ -31,6 +31,10 @@ package protocol RemoteStore {
     func list(_ folder: String) throws(CommandError) -> [StoredFile]
     /// Passes the file's bytes in parts. A missing file may read as empty.
     func download(_ path: String, _ take: ([UInt8]) -> Void) throws(CommandError)
+    /// The paths of all files below a folder. A folder that does not exist is empty.
+    func paths(below folder: String) throws(CommandError) -> [String]
+    /// Makes these files in a local folder equal to the store's. It may omit some, and leaves no part of one if it returns.
+    func download(_ paths: [String], to folder: String) throws(CommandError)
     /// Uploads these files of a local folder. Throws if it sees that the store has another file under one of the names.
     func upload(_ paths: [String], from folder: String) throws(CommandError)
     /// Those of these files whose bytes it has compared with a local folder's, and found equal. It may omit some.
@@ -84,8 +88,8 @@ extension RemoteStore {
 }
 
 extension CommandError {
-    /// A call on the node's archive folder has failed.
-    init(archiveFolder error: DiskError) {
-        self = .file(FileError(operation: error.operation, path: error.path, code: error.errno))
+    /// A call on a local file has failed.
+    init(disk error: DiskError, remedy: Message? = nil) {
+        self = .file(FileError(operation: error.operation, path: error.path, code: error.errno), remedy: remedy)
     }
 }

@@ -11,7 +11,7 @@ struct SenderFolder {
     /// The names in a folder, ascending; none if there is no such folder.
     func names(in folder: String) throws(CommandError) -> [String] {
         do throws(DiskError) { return try disk.names(in: path + "/" + folder) } catch {
-            guard error.errno == ENOENT || error.errno == ENOTDIR else { throw CommandError(archiveFolder: error) }
+            guard error.errno == ENOENT || error.errno == ENOTDIR else { throw CommandError(disk: error) }
             return []
         }
     }
@@ -29,7 +29,7 @@ struct SenderFolder {
     /// Nil if there is no such file, as after the node has removed an old piece.
     func open(_ file: String) throws(CommandError) -> (any OpenFile)? {
         do throws(DiskError) { return try disk.open(path + "/" + file, .read) } catch {
-            guard error.errno == ENOENT || error.errno == ENOTDIR else { throw CommandError(archiveFolder: error) }
+            guard error.errno == ENOENT || error.errno == ENOTDIR else { throw CommandError(disk: error) }
             return nil
         }
     }
@@ -37,7 +37,7 @@ struct SenderFolder {
     /// Nil if there is no such file.
     func size(of file: String) throws(CommandError) -> Int? {
         let opened = try open(file)
-        do throws(DiskError) { return try opened?.size() } catch { throw CommandError(archiveFolder: error) }
+        do throws(DiskError) { return try opened?.size() } catch { throw CommandError(disk: error) }
     }
 
     /// The series that the node has written, each as `TREE/CLUSTER-ID/NODE`.
@@ -50,7 +50,7 @@ struct SenderFolder {
     func bytes(of file: String) throws(CommandError) -> [UInt8]? {
         guard let opened = try open(file) else { return nil }
         do throws(DiskError) { return try opened.read(opened.size(), at: 0) } catch {
-            throw CommandError(archiveFolder: error)
+            throw CommandError(disk: error)
         }
     }
 
@@ -68,10 +68,10 @@ struct SenderFolder {
             try part.syncData()
             try disk.rename(part.path, to: path + "/" + file)
             try disk.openFolder(folder).sync()
-        } catch { throw CommandError(archiveFolder: error) }
+        } catch { throw CommandError(disk: error) }
     }
 
     func remove(_ file: String) throws(CommandError) {
-        do throws(DiskError) { try disk.remove(path + "/" + file) } catch { throw CommandError(archiveFolder: error) }
+        do throws(DiskError) { try disk.remove(path + "/" + file) } catch { throw CommandError(disk: error) }
     }
 }

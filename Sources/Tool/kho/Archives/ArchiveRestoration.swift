@@ -42,7 +42,7 @@ struct ArchiveRestoration {
         guard !isEmpty else {
             throw .usage("the cluster had no administrator yet at \(Moment.index(moment.index).phrase)")
         }
-        let outcome: GateOutcome = try gate.pass(replay.state, for: configuration.data)
+        let outcome: GateOutcome = try gate.pass(replay.state, for: command.finalData(configuration))
         try replaying(option: "--at") { () throws(ReplayError) -> Void in _ = try replay.rescan() }
         let restore: DirectoryRestore = try command.told { () throws(RestoreError) in
             try DirectoryRestore(configuration, StateImage(replay) { scratch.isInterrupted })
@@ -54,7 +54,7 @@ struct ArchiveRestoration {
         if gate.laterMembership == nil, restore.former.membership.members != asked.last?.members {
             try await ask([restore.former.membership])
         }
-        let report: Report = try ArchiveScratch.finishing(in: scratch) { () throws(CommandError) in
+        let report = try ArchiveScratch.finishing(in: scratch, isFinal: !command.beside) { () throws(CommandError) in
             try command.carryOut(restore, configuration, WorkBar("restore", total: restore.entries, unit: "entries"))
         }
         let more: Document = [

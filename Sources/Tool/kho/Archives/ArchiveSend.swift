@@ -10,30 +10,25 @@ import Threads
 extension ArchiveCommand {
     /// `kho archive send`, which `kho-archive send` runs with its settings.
     struct Send: ParsableCommand {
-        static let configuration: CommandConfiguration = .init(
-            abstract: "Move the files of a node's outbox to the off-site store.", shouldDisplay: false)
+        static let configuration: CommandConfiguration = .init(shouldDisplay: false)
         private static let roundSeconds: UInt32 = 2
         /// The series that the pieces' thread has inspected, which the backups' thread waits for.
         private static let inspected: Mutex<Set<String>> = Mutex([])
 
-        @Flag(help: "End after one round.")
+        @Flag(help: .private)
         var once: Bool = false
 
         func run() throws {
             let folder = Environment.value("KHO_ARCHIVE_FOLDER") ?? ""
-            let programs = CapturedPrograms()
+            let (programs, stage) = CapturedPrograms.endingOnSignal()
             let remote = try RcloneStore(for: folder, by: programs)
             try check(folder, besides: remote.address)
-            let stage = CommandStage()
-            stage.onSignal(programs.end)
             let archive = ArchiveFolder(folder)
-            var pieces = PieceSender(from: archive, to: remote)
             if once {
                 defer { stage.yieldToSignal() }
-                var backups = BackupSender(from: archive, to: remote)
-                while try !pieces.send(at: .now()) {}
-                return try backups.send(inspected: pieces.inspected)
+                return try Self.empty(archive, into: remote)
             }
+            var pieces = PieceSender(from: archive, to: remote)
             stage.mayBeInterrupted()
             // Two threads, so that no piece waits for the upload of a backup.
             NamedThread("kho-backups") {
@@ -47,6 +42,14 @@ extension ArchiveCommand {
                 Self.inspected.withLock { [all = pieces.inspected] in $0 = all }
                 try pieces.send(at: .now())
             }
+        }
+
+        /// Sends all that the outbox has now.
+        static func empty(_ archive: ArchiveFolder, into remote: RcloneStore) throws(CommandError) {
+            var pieces = PieceSender(from: archive, to: remote)
+            var backups = BackupSender(from: archive, to: remote)
+            while try !pieces.send(at: .now()) {}
+            try backups.send(inspected: pieces.inspected)
         }
 
         private func check(_ folder: String, besides store: String) throws(CommandError) {
@@ -76,8 +79,7 @@ extension ArchiveCommand {
 
     /// `kho archive stored`, which `kho-archive list` runs.
     struct Stored: ParsableCommand {
-        static let configuration: CommandConfiguration = .init(
-            abstract: "Print the names at the top of the off-site store.", shouldDisplay: false)
+        static let configuration: CommandConfiguration = .init(shouldDisplay: false)
 
         func run() throws {
             for file in try RcloneStore(by: CapturedPrograms()).confirmedListing(of: "") {

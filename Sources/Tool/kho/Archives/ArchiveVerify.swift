@@ -35,9 +35,9 @@ extension ArchiveCommand {
             help: ArgumentHelp("With --local, configuration file of the node.", valueName: "file"),
             completion: .file(extensions: ["toml"]))
         var config: String = "/etc/kho/khod.toml"
-        /// The transport, where it cannot mount the store. The directory then has only the notes, and empty days.
-        @Option(help: .private)
-        var fillWith: String?
+        /// Where the store cannot be mounted: the drill copies what it reads to a folder in the directory.
+        @Flag(help: .private)
+        var copying: Bool = false
         @OptionGroup var archive: ArchiveOptions
         @OptionGroup var scratch: ScratchOptions
         @OptionGroup var output: OutputOptions
@@ -52,6 +52,10 @@ extension ArchiveCommand {
             }
             var archive: ArchiveOptions = archive
             archive.key.path = archive.key.path ?? node?.backupKey
+            let copier = copying ? StoreCopy(of: try RcloneStore(by: CapturedPrograms())) : nil
+            let directory = copying ? directory.map { $0 + "/drill.part" } : directory
+            defer { if copying, let directory { FileAccess.removeTree(directory) } }
+            if let directory { try copier?.outline(in: directory) }
             let place = try archive.place(directory ?? node?.archive?.folder)
             let key: BackupKey = try NodeCommand.SealedFile.key(at: place.key)
             var own: LocalDrill?
@@ -61,7 +65,7 @@ extension ArchiveCommand {
                 own?.config = config
                 archive.choice.clusterID = own?.stored.cluster.description
             }
-            let drill: ArchiveDrill = try pass(place.folder, archive, key: key, own: own, node: node)
+            let drill: ArchiveDrill = try pass(place.folder, archive, key: key, own: own, node: node, copier: copier)
             try own?.note(drill)
             var report: Report = drill.report(seconds: Int(MonotonicTime.now().milliseconds(since: began) / 1_000) + 1)
             report.completeness = Completeness(drill.unchecked)
@@ -70,7 +74,8 @@ extension ArchiveCommand {
 
         /// Only a drill of all days can fail: one that has skipped some is repeated.
         private func pass(
-            _ path: String, _ archive: ArchiveOptions, key: BackupKey, own: LocalDrill?, node: NodeConfiguration?
+            _ path: String, _ archive: ArchiveOptions, key: BackupKey, own: LocalDrill?, node: NodeConfiguration?,
+            copier: StoreCopy?
         ) throws(CommandError) -> ArchiveDrill {
             let ends: NotedEnds = NotedEnds(in: path)
             var days: DrillDays = .all
@@ -83,7 +88,7 @@ extension ArchiveCommand {
             }
             while true {
                 var isPremature: Bool = false
-                if let fillWith { try OffSiteStore.fill(path, with: days, by: fillWith) }
+                try copier?.fill(path, skipping: days.skippedFolders, keptIn: node?.archive?.folder ?? path)
                 do throws(CommandError) {
                     try own?.checkPieces(on: days)
                     let inventory = try Self.inventory(of: path, key: key, days: days)

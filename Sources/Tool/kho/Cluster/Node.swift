@@ -10,6 +10,7 @@ struct NodeCommand: ParsableCommand {
     static let configuration = CommandConfiguration(commandName: "node", abstract: "Manage one node.",
         subcommands: [
             New.self, MemberCommand.List.self, Status.self, Drain.self, Resume.self, Rebuild.self, Rewrite.self, Backup.self, Verify.self, Extract.self, Restore.self, Recover.self, BackupKeyCommand.self,
+            SetAside.self, ContainerCommand.self,
         ])
 
     /// `kho node status`

@@ -44,11 +44,41 @@ extension NodeCommand {
         var scratch: String?
         @OptionGroup var options: NewClusterOptions
         @OptionGroup var output: OutputOptions
+        /// For `kho restore`: the node may have data, which is set aside when the restoration has succeeded.
+        @Flag(help: .private) var replace: Bool = false
+        /// Restores to `DataDirectories.prepared`, which the caller puts in place.
+        @Flag(help: .private) var beside: Bool = false
 
         private static let schema = "kho.node.restore/1"
 
         func run() async throws {
-            let configuration = try NodeConfiguration.loadForCommand(config)
+            var configuration = try NodeConfiguration.loadForCommand(config)
+            guard replace else {
+                if beside { configuration.data = Self.trimmed(configuration.data) + ".new" }
+                return try await restore(configuration)
+            }
+            let directories = try DataDirectories([configuration.data])
+            try directories.resume()
+            guard FileAccess.exists(configuration.data + "/state") else { return try await restore(configuration) }
+            try directories.checkReplaceable()
+            var staged = self
+            staged.replace = false
+            staged.beside = true
+            do { try await staged.run() } catch {
+                _ = try? directories.resume()
+                throw error
+            }
+            if !options.dryRun { try directories.replace(for: "restore", at: WallClock.now()) }
+        }
+
+        private static func trimmed(_ path: String) -> String { path.hasSuffix("/") ? trimmed(String(path.dropLast())) : path }
+
+        /// The directory in which the node will find its data.
+        func finalData(_ configuration: NodeConfiguration) -> String {
+            beside ? String(configuration.data.dropLast(".new".count)) : configuration.data
+        }
+
+        private func restore(_ configuration: NodeConfiguration) async throws {
             DirectoryRestore.removeAbandonedScratch(of: configuration)
             if try moment.isArchive(sealed.file) { return try await ArchiveRestoration(self, configuration).run() }
             let (file, key) = try sealed.open()
@@ -70,7 +100,7 @@ extension NodeCommand {
             var bar = WorkBar("restore", total: Int(file.bytes), unit: "bytes")
             if let folder, gate.changesState {
                 let state = try sealed.copy(key: key, in: folder)
-                outcome = try gate.pass(state, for: configuration.data)
+                outcome = try gate.pass(state, for: finalData(configuration))
                 restore = try told { () throws(RestoreError) in
                     try DirectoryRestore(configuration, StateImage(state, replacing: image) { folder.isInterrupted })
                 }
@@ -80,7 +110,7 @@ extension NodeCommand {
             restore.earlierTerms = outcome.files
             restore.seen = gate.seen
             restore.verdict = gate.verdict()
-            let report = try ArchiveScratch.finishing(in: folder) { () throws(CommandError) in
+            let report = try ArchiveScratch.finishing(in: folder, isFinal: !beside) { () throws(CommandError) in
                 try carryOut(restore, configuration, bar)
             }
             outcome.print(report, to: output)
@@ -132,7 +162,7 @@ extension NodeCommand {
             try options.noteTime(outcome.founding.time, after: former, in: configuration.data)
             let (index, time) = (outcome.founding.position.index, outcome.founding.time)
             let more: [Document.Member] = [
-                .init("name", .string(name)), .init("data", .string(configuration.data)),
+                .init("name", .string(name)), .init("data", .string(finalData(configuration))),
                 .init("level", .int(Int64(restore.level.rawValue))),
                 .init("newClusterID", .string(outcome.cluster.description)),
                 .init("newIndex", .int(Int64(index.rawValue))),

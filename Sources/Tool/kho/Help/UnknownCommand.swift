@@ -125,7 +125,8 @@ enum UnknownCommand {
         }
     }
 
+    /// Without those that only Kho's scripts run, which have no help.
     static func subcommands(of command: any ParsableCommand.Type) -> [Kho.Named] {
-        command.configuration.subcommands.map { ($0._commandName, $0) }
+        command.configuration.subcommands.filter { !$0.configuration.abstract.isEmpty }.map { ($0._commandName, $0) }
     }
 }

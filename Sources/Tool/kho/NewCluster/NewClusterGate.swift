@@ -28,7 +28,7 @@ struct NewClusterGate {
         self.archives = archives
         self.force = force
         gate.account.warnOfOtherHistories()
-        for next in gate.continuations where next.branch?.kinship != .probablyEarlier { Self.warn(of: next) }
+        for next in gate.continuations { Self.warn(of: next) }
     }
 
     private static func warn(of next: RestoreGate.Continuation) {
@@ -112,8 +112,8 @@ struct NewClusterGate {
 
     // MARK: Passing
 
-    /// Repeats the later erasures and narrowings in a copy of the source. What a possible trial has done needs
-    /// `--force`.
+    /// Repeats the later erasures and narrowings in a copy of the source. What a possible trial or a stranger has
+    /// done needs `--force`.
     ///
     /// - Parameter data: the new node's data directory.
     func pass(_ state: ScratchState, for data: String) throws(CommandError) -> GateOutcome {
@@ -125,6 +125,11 @@ struct NewClusterGate {
         for next in gate.continuations
         where passage.narrowedBy.contains(next.cluster.id) && named.insert(next.cluster.id).inserted {
             let id = next.cluster.id.description
+            guard force || next.branch?.isStranger != true else {
+                throw .checkFailed(
+                    "another cluster of this name has fewer rights, and the archive does not show how it is related",
+                    details: [next.cluster.line], remedy: Branch.adviceOnStranger(next.cluster.id))
+            }
             guard force || next.branch?.isConcurrent != true else {
                 throw .checkFailed(
                     "another cluster of this name with fewer rights began while this one ran, so it may be a trial",
@@ -139,7 +144,7 @@ struct NewClusterGate {
             }
         }
         var outcome = GateOutcome(erased: erased, repeated: repeated)
-        for next in gate.continuations where next.branch?.kinship != .probablyEarlier {
+        for next in gate.continuations {
             guard let history = next.history else { continue }
             let time = history.end.time
             let later = LaterChanges(from: next.base ?? passage.before, to: history.catalogue, at: time)
@@ -156,10 +161,13 @@ struct NewClusterGate {
 extension ArchiveScratch {
     /// Runs the writing of the data directory, which a signal must not cut short. Without a scratch folder no signal is
     /// caught.
+    ///
+    /// - Parameter isFinal: false if the directory has yet to be put in place.
     static func finishing<T: Sendable>(
-        in scratch: ArchiveScratch?, _ body: () throws(CommandError) -> T
+        in scratch: ArchiveScratch?, isFinal: Bool = true, _ body: () throws(CommandError) -> T
     ) throws(CommandError) -> T {
         guard let scratch else { return try body() }
-        return try scratch.delayingSignals(done: "interrupted after the work was done", body)
+        return try scratch.delayingSignals(
+            done: isFinal ? "interrupted after the work was done" : "interrupted; repeat the command", body)
     }
 }
