@@ -18,11 +18,15 @@ mkdir "$scratch/store"
 jq -n --arg secret "$secret" '{identities: [
     {name: "admin", credentials: [{accessKey: "admin", secretKey: $secret}], actions: ["Admin"]},
     {name: "kho", credentials: [{accessKey: "kho", secretKey: $secret}]}]}' >"$scratch/store/s3.json"
+# On port 8443 it has a certificate that no public authority has issued.
+expect openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=store -addext "subjectAltName=IP:$store_host" \
+    -keyout "$scratch/store/s3.key" -out "$scratch/store/s3.crt"
 # SeaweedFS has its sockets at fixed paths in /tmp, so its folder becomes a /tmp of its own.
 start_store() {
     # shellcheck disable=SC2016 # the inner shell expands these
     unshare --mount sh -c 'exec 3<"$0" && mount --bind "$1" /tmp && shift && exec env -i -C /tmp /proc/self/fd/3 "$@"' \
         "$weed" "$scratch/store" server -s3 -s3.config=s3.json -dir=. \
+        -s3.port.https=8443 -s3.cert.file=s3.crt -s3.key.file=s3.key \
         -ip="$store_host" -ip.bind="$store_host" -master.telemetry=false -s3.port.iceberg=0 -volume.max=32 \
         -master.volumeSizeLimitMB=64 >>"$scratch/store/log" 2>&1 &
     store=$!

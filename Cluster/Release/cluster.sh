@@ -1,5 +1,5 @@
 # Sourced by `test` in its namespaces: what the parts `compose` and `helm` do with a cluster. Each defines `administer`,
-# which runs kho as the administrator, and `logs`. Each sets $page, $authority and $endpoints.
+# which runs kho as the administrator, and `logs`. Each sets $authority and $endpoints.
 # shellcheck shell=bash disable=SC2034,SC2154 # `test`, the parts and store.sh share these variables
 
 scratch=$work weed=$tools/weed kho=$work/$tarball/bin/kho store_host=10.77.0.1
@@ -22,9 +22,9 @@ erase() { owner delete people "$1" --erase --yes || owner delete people "$1" --e
 
 # follow HEADING [EDIT]: runs the shell blocks of that section of the manual's page, as sed changes them.
 follow() {
-    awk -v heading="## $1" '/^## / { inside = $0 == heading } /^```/ { code = $0 == "```sh"; next } inside && code' \
-        "$checkout/docs/operating/$page" >"$work/steps"
-    [ -s "$work/steps" ] || failed "$page has no commands under $1"
+    awk -v heading="### $1" '/^##+ / { inside = $0 == heading } /^```/ { code = $0 == "```sh"; next } inside && code' \
+        "$checkout/docs/operating/containers.md" >"$work/steps"
+    [ -s "$work/steps" ] || failed "the manual has no commands under $1"
     sed -i "${2:-}" "$work/steps"
     timeout 600 bash -ev "$work/steps" </dev/null >"$work/last" 2>&1 || failed_with_logs "the manual's section $1"
 }

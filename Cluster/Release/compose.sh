@@ -1,8 +1,21 @@
-# Sourced by `test` in its namespaces: the part `compose`, which runs the commands of docs/operating/compose.md.
+# Sourced by `test` in its namespaces: the part `compose`, which runs the commands of docs/operating/containers.md.
 # shellcheck shell=bash disable=SC2034,SC2154,SC2317 # `test`, cluster.sh and store.sh share variables and functions
 
+# Podman gives a new volume to its container's user. Docker gives it the owner of the image's directory, or leaves it to
+# root. This makes the volumes by Docker's rule, as if the container that suits least were the first.
+make_volumes() {
+    local volume paths owner
+    while read -r -u 3 volume paths; do
+        # shellcheck disable=SC2086 # it is a list
+        owner=$({ podman run --rm --network none "$image" stat -c %u $paths 2>/dev/null || echo 0; } | sort -n | head -n 1)
+        expect podman volume create --opt "o=uid=$owner,gid=$owner" --label com.docker.compose.project=kho \
+            --label "com.docker.compose.volume=$volume" "kho_$volume"
+    done 3< <(docker compose --profile tools config --format json | jq -r '[.services[].volumes[]? |
+        select(.type == "volume")] | group_by(.source)[] | [.[0].source] + (map(.target) | unique) | join(" ")')
+}
+
 try_compose() {
-    local page=compose.md authority=secrets/authority endpoints=localhost:7400,localhost:7410 service key moment
+    local authority=secrets/authority endpoints=localhost:7400,localhost:7410 service key moment
     logs() { docker compose logs --tail 8; }
     # Podman 4.3 loses the status of `docker compose run`.
     # shellcheck disable=SC2016 # the container's shell expands these
@@ -23,7 +36,8 @@ try_compose() {
     tar -xf "$release/kho-$version-compose.tar.gz" -C "$work"
     cd "$work/kho-$version-compose" || exit
     sed -e "s/^CLUSTER=/&bac-giang/; s/^ENCRYPTION=.*/ENCRYPTION=external/; s/^S3_KEY_ID=/&kho/" \
-        -e "s/^S3_SECRET=/&$secret/; s#^S3_ENDPOINT=.*#S3_ENDPOINT=http://$store_host:8333#" env.example >.env
+        -e "s/^S3_SECRET=/&$secret/; s#^S3_ENDPOINT=.*#S3_ENDPOINT=https://$store_host:8443#" \
+        -e "s#^S3_AUTHORITY=#&$work/store/s3.crt#" env.example >.env
     echo OPEN_FILES=4096 >>.env
     # Podman 4.3 reports a network's name as its id, so Compose would replace all containers at each `up`.
     key=$(openssl rand -hex 32)
@@ -32,9 +46,10 @@ try_compose() {
     echo "networks: {default: {name: '$key', external: true}}" >compose.override.yaml
 
     say "docker compose up forms a cluster, also when it is repeated"
-    follow 'Start the cluster'
+    make_volumes
+    follow 'Start with Compose'
     key=$(docker compose ps --quiet n1 n2 n3 q1 q2 | sort)
-    follow 'Start the cluster'
+    follow 'Start with Compose'
     [ "$(docker compose ps --quiet n1 n2 n3 q1 q2 | sort)" = "$key" ] || failed "the nodes were made again"
     expect docker compose exec -T n1 ls /etc/kho/keys
     [ "$(xargs <"$work/last")" = "backup.key ca.crt node.crt node.key" ] || failed "n1 sees other keys than its own"
@@ -50,10 +65,10 @@ try_compose() {
     expect podman tag "$image" "$image-next"
     echo "IMAGE=$image-next" >>.env
     begin_load 0
-    follow Upgrade
+    follow 'Upgrade with Compose'
     key=$(cat secrets/q1/node.crt)
     expect "$kho" cert renew q1 --days 30 --dir "$authority"
-    follow 'Start the cluster'
+    follow 'Start with Compose'
     [ "$(cat secrets/q1/node.crt)" != "$key" ] || failed "the old certificate stays"
     end_load
     expect_no_failed_call
@@ -65,7 +80,7 @@ try_compose() {
     expect docker compose kill
     expect docker compose down
     end_load
-    follow 'Start the cluster'
+    follow 'Start with Compose'
     expect_all_lines
     expect_all_writes
 
@@ -79,14 +94,14 @@ try_compose() {
 
     say "a restoration that is refused leaves the cluster as it is, and one to an earlier moment keeps an erasure"
     docker compose run --rm restore </dev/null >"$work/last" 2>&1 || true
-    said 'n1 still runs'
+    said 'a node still runs'
     make_mistake
     expect docker compose stop
     docker compose run --rm restore --at 2020-01-01 </dev/null >"$work/last" 2>&1 || true
     said 'error KHO-'
-    follow 'Start the cluster'
+    follow 'Start with Compose'
     until_done owner get people mistake
-    follow 'Restore from the store' "s/--rm restore/& --at $moment/"
+    follow 'Restore with Compose' "s/--rm restore/& --at $moment/"
     expect_no_mistake
 
     say "the old data expires, and lost secrets are not made anew"
@@ -100,7 +115,7 @@ try_compose() {
     said 'n1 has data'
     rm -r secrets && mv saved secrets
 
-    say "a restoration of all volumes from the store keeps a later erasure"
+    say "a restoration on a machine that never ran the cluster keeps a later erasure"
     until_done erase erased
     store_logs
     key=$(cluster_id)
@@ -108,7 +123,9 @@ try_compose() {
     ! docker compose up -d >"$work/last" 2>&1 || failed "an empty cluster was formed in the place of the lost one"
     expect docker compose logs form
     said 'all nodes are empty, but far:kho-archive has an archive'
-    follow 'Restore from the store' "s/--rm restore/& --cluster-id $key/"
+    expect docker compose down --volumes
+    make_volumes
+    follow 'Restore with Compose' "s/--rm restore/& --cluster-id $key/"
     until_done administer disclosure verify
     expect_all_lines
     expect_all_writes

@@ -1,4 +1,4 @@
-# Sourced by `test` in its namespaces: the part `helm`, which runs the commands of docs/operating/kubernetes.md.
+# Sourced by `test` in its namespaces: the part `helm`, which runs the commands of docs/operating/containers.md.
 # shellcheck shell=bash disable=SC2034,SC2154,SC2317 # `test`, cluster.sh and store.sh share variables and functions
 
 # volumes COUNT: makes empty local volumes.
@@ -14,6 +14,7 @@ metadata: {name: $(basename "${directory,,}")}
 spec:
   capacity: {storage: 100Gi}
   accessModes: [ReadWriteOnce]
+  storageClassName: local
   local: {path: $directory}
   nodeAffinity: {required: {nodeSelectorTerms: [{matchExpressions: [{key: kubernetes.io/hostname, operator: Exists}]}]}}
 TEXT
@@ -32,7 +33,7 @@ make_namespace() {
 }
 
 try_helm() {
-    local page=kubernetes.md authority=certificates endpoints=query-0.kho,query-1.kho before site moment
+    local authority=certificates endpoints=query-0.kho,query-1.kho before site moment
     local terminal='kubectl exec -it deploy/admin -- env NO_COLOR=1 kho'
     logs() {
         kubectl get pods
@@ -50,15 +51,18 @@ try_helm() {
 image: $image
 queryNodes: 2
 encryption: external
-store: {endpoint: "http://$store_host:8333"}
+store: {endpoint: "https://$store_host:8443", authority: $(jq -Rs . "$work/store/s3.crt")}
 oneNodePerMachine: false
+volumes: {class: local, data: 50Gi}
 resources: {requests: {cpu: 10m, memory: 128Mi}}
 publicURL: http://kho.example
 TEXT
 
     say "the chart forms a cluster under the restricted pod standard"
+    expect kubectl apply -f - <<<'{"apiVersion": "storage.k8s.io/v1", "kind": "StorageClass", "metadata": {"name": "local"},
+        "provisioner": "kubernetes.io/no-provisioner", "allowVolumeExpansion": true}'
     make_namespace
-    follow Install
+    follow 'Install the chart'
     expect kubectl exec storage-0 -c khod -- ls /etc/kho/keys
     [ "$(xargs <"$work/last")" = "backup.key ca.crt node.crt node.key" ] || failed "a node sees other keys than its own"
     expect kubectl exec storage-0 -c sender -- find /etc/kho/keys /var/lib/kho -type f
@@ -70,10 +74,32 @@ TEXT
     say "health says serving, restorable and accountable"
     patience=400 until_done is_healthy "$terminal"
 
-    say "a rolling upgrade and a renewal of the certificates fail no call"
+    say "an upgrade with a wrong image stops one node, and one that finds a voter down stops none"
+    ! KHO_PATIENCE=20 kho/upgrade --values values.yaml --set image=localhost/kho:wrong >"$work/last" 2>&1 ||
+        failed "the wrong image is taken"
+    said 'in vain until query-0 is ready again'
+    follow 'Upgrade the chart'
+    before=$(kubectl get pods storage-{1,2} -o 'jsonpath={.items[*].metadata.uid}')
+    expect kubectl cordon node
+    expect kubectl delete pod storage-0
     sed -i "s/^image: .*/&-next/" values.yaml
+    ! KHO_PATIENCE=20 kho/upgrade --values values.yaml >"$work/last" 2>&1 || failed "the upgrade goes on"
+    said 'in vain until storage-0 is ready again'
+    # Now storage-0 is not outdated, and only the guards hold the others.
+    expect kubectl uncordon node
+    until_done kubectl exec deploy/admin -- kho cluster verify --quick
+    until_done kubectl rollout status deployment
+    expect kubectl cordon node
+    expect kubectl delete pod storage-0
+    ! KHO_PATIENCE=20 kho/upgrade --values values.yaml >"$work/last" 2>&1 || failed "the upgrade goes on"
+    said 'in vain until all nodes work'
+    [ "$(kubectl get pods storage-{1,2} -o 'jsonpath={.items[*].metadata.uid}')" = "$before" ] ||
+        failed "a second voter was stopped"
+    expect kubectl uncordon node
+
+    say "a rolling upgrade and a renewal of the certificates fail no call"
     begin_load 0
-    follow Upgrade
+    follow 'Upgrade the chart'
     ! kubectl get pods -l 'role in (storage,query)' -o 'jsonpath={..containers[*].image}' | xargs -n 1 |
         grep -v -- -next || failed "a node has the old image"
     before=$(kubectl exec query-0 -c khod -- cat /etc/kho/keys/node.crt)
@@ -81,6 +107,7 @@ TEXT
     follow 'Renew certificates'
     end_load
     expect_no_failed_call
+    expect administer cluster upgrade --yes
     [ "$(kubectl exec query-0 -c khod -- cat /etc/kho/keys/node.crt)" != "$before" ] ||
         failed "the old certificate stays"
 
@@ -97,18 +124,28 @@ TEXT
     expect_all_lines
     expect_all_writes
 
-    say "a storage node loses its volume"
-    volumes 1
-    follow 'Replace a lost volume'
+    say "a storage node loses both of its volumes"
+    volumes 2
+    follow 'Replace a lost volume or machine'
     until_done administer cluster verify
 
-    say "a restoration can be given up, and one to an earlier moment, on the same volumes, keeps a later erasure"
+    say "the claims grow, and no node stops"
+    before=$(kubectl get pods -l 'role in (storage,query)' -o 'jsonpath={.items[*].metadata.uid}')
+    sed -i 's/data: 50Gi/data: 100Gi/' values.yaml
+    follow 'Grow the volumes' s/200Gi/100Gi/
+    expect kubectl get pvc/data-storage-0 statefulset/storage -o 'jsonpath={..resources.requests.storage}'
+    said '^100Gi 100Gi'
+    [ "$(kubectl get pods -l 'role in (storage,query)' -o 'jsonpath={.items[*].metadata.uid}')" = "$before" ] ||
+        failed "a node was stopped"
+
+    say "a refused restoration ends helm install, and one to an earlier moment, on the same volumes, keeps a later erasure"
     make_mistake
-    follow 'Restore from the store' "s/ --wait --wait-for-jobs.*/ --set 'restore.options={--dry-run}'/"
-    patience=400 until_done eval "kubectl logs storage-0 -c restore --previous | grep 'nothing was restored'"
-    follow 'Restore from the store' 's/ --set restore.enabled=true//'
+    follow 'Restore with the chart' "/^helm install/{s/\$/ --set 'restore.options={--at,2020-01-01}' || echo status \$?/;q}"
+    said 'before the beginning'
+    said '^status 1'
+    follow 'Restore with the chart' 's/ --set restore.enabled=true//'
     until_done owner get people mistake
-    follow 'Restore from the store' "s/enabled=true/& --set 'restore.options={--at,$moment}'/"
+    follow 'Restore with the chart' "s/enabled=true/& --set 'restore.options={--at,$moment}'/"
     expect_no_mistake
 
     say "after the namespace and its volumes are deleted, a restoration from the store keeps a later erasure"
@@ -119,8 +156,8 @@ TEXT
     expect kubectl delete pv --all
     rm -rf "$work"/volume-*
     make_namespace
-    follow Install /^helm/,\$d
-    follow 'Restore from the store' "s/enabled=true/& --set 'restore.options={--cluster-id,$before}'/"
+    follow 'Install the chart' /^helm/,\$d
+    follow 'Restore with the chart' "s/enabled=true/& --set 'restore.options={--cluster-id,$before}'/"
     until_done administer disclosure verify
     expect_all_lines
     expect_all_writes
@@ -135,7 +172,7 @@ TEXT
     store_logs
     expect administer member remove query-2 --yes
     sed -i 's/^queryNodes: 3/queryNodes: 2/' values.yaml
-    follow Upgrade
+    follow 'Upgrade the chart'
     expect kubectl get pvc data-query-2
     follow 'Remove a query node' "\$s/\$/ || [ \$? = 2 ]/"
     said 'read +so/app +people'

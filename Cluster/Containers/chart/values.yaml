@@ -11,6 +11,8 @@ store:
   # The bucket's region, if the store has regions.
   region: ""
   bucket: kho-archive
+  # The certificate of the store's authority as PEM text, if that is a private one.
+  authority: ""
 
 # With `helm install`, restores the store's archive. `options` are those of kho node restore, such as ["--at", "2050"].
 restore:

@@ -10,6 +10,7 @@ x-container: &container
   restart: unless-stopped
   ulimits: {nofile: "${OPEN_FILES:-65536}", nproc: 4096}
   depends_on: {secrets: {condition: service_completed_successfully}}
+  configs: [{source: store-authority, target: /etc/kho/store/ca.crt}]
 x-node: &node
   ADMIN: 0.0.0.0
   ENCRYPTION: ${ENCRYPTION:?copy env.example to .env, and fill it in}
@@ -19,6 +20,7 @@ x-members: &members
 x-store: &store
   KHO_ARCHIVE_TO: far:${S3_BUCKET:?set it in .env}
   KHO_ARCHIVE_COPY: /var/lib/kho-copy
+  SSL_CERT_DIR: /etc/kho/store
   RCLONE_CONFIG: /dev/null
   RCLONE_CONFIG_FAR_TYPE: s3
   RCLONE_CONFIG_FAR_PROVIDER: Other
@@ -155,6 +157,9 @@ services:
     volumes: ["n1:/var/lib/kho", "n1-archive:/var/backups/kho", "./secrets/n1:/etc/kho/keys:ro", "n1-copy:/var/lib/kho-copy",
       "n2:/mnt/n2", "n3:/mnt/n3", "q1:/mnt/q1", "q2:/mnt/q2",
       "n2-archive:/var/backups/n2:ro", "n3-archive:/var/backups/n3:ro"]
+
+configs:
+  store-authority: {file: "${S3_AUTHORITY:-/dev/null}"}
 
 volumes:
   n1:

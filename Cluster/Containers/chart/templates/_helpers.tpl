@@ -30,6 +30,10 @@ securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false,
     items: [{key: {{ . }}.crt, path: node.crt}, {key: {{ . }}.key, path: node.key}, {key: ca.crt, path: ca.crt}]
 {{- end }}
 
+{{/* The volume with the store's private authority, and its mount for each container that reaches the store. */}}
+{{- define "kho.authority" }}{name: authority, configMap: {name: kho-store-authority}}{{ end }}
+{{- define "kho.authorityMount" }}{name: authority, mountPath: /etc/kho/store}{{ end }}
+
 {{/* The following are parts of a container's `env`. */}}
 {{- define "kho.node" -}}
 - {name: NAME, valueFrom: {fieldRef: {fieldPath: metadata.name}}}
@@ -47,6 +51,7 @@ securityContext: {readOnlyRootFilesystem: true, allowPrivilegeEscalation: false,
 {{- define "kho.store" -}}
 - {name: KHO_ARCHIVE_TO, value: {{ printf "far:%s" .Values.store.bucket | quote }}}
 - {name: KHO_ARCHIVE_COPY, value: /var/lib/kho-copy}
+- {name: SSL_CERT_DIR, value: /etc/kho/store}
 - {name: RCLONE_CONFIG, value: /dev/null}
 - {name: RCLONE_CONFIG_FAR_TYPE, value: s3}
 - {name: RCLONE_CONFIG_FAR_PROVIDER, value: Other}

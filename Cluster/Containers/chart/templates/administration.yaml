@@ -1,3 +1,8 @@
+apiVersion: v1
+kind: ConfigMap
+metadata: {name: kho-store-authority}
+data: {ca.crt: {{ .Values.store.authority | default "" | quote }}}
+---
 # This is no hook: Helm would wait for pods that are not ready until it has run.
 apiVersion: batch/v1
 kind: Job
@@ -11,6 +16,7 @@ spec:
       {{- include "kho.pod" . | nindent 6 }}
       restartPolicy: Never
       volumes:
+      - {{ include "kho.authority" . }}
       {{- include "kho.clientKeys" "admin" | nindent 6 }}
       containers:
       - name: form
@@ -20,7 +26,7 @@ spec:
         {{- include "kho.members" . | nindent 8 }}
         {{- include "kho.administrator" . | nindent 8 }}
         {{- include "kho.store" . | nindent 8 }}
-        volumeMounts: [{name: keys, mountPath: /etc/kho/keys}]
+        volumeMounts: [{name: keys, mountPath: /etc/kho/keys}, {{ include "kho.authorityMount" . }}]
 ---
 # For `kubectl exec deploy/admin -- kho …`. Whoever may do that is an administrator.
 apiVersion: apps/v1

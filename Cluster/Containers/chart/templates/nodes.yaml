@@ -12,7 +12,8 @@ spec:
   replicas: {{ $count }}
   # No node is ready until a majority runs.
   podManagementPolicy: Parallel
-  minReadySeconds: 5
+  # A rolling update would stop a pod while one of a lower number is down. The script `upgrade` evicts them instead.
+  updateStrategy: {type: OnDelete, rollingUpdate: null}
   # A query node's volume has its disclosure log.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector: {matchLabels: {app: kho, role: {{ $role }}}}
@@ -27,7 +28,14 @@ spec:
       {{- end }}
   {{- end }}
   template:
-    metadata: {labels: {app: kho, role: {{ $role }}}}
+    metadata:
+      labels: {app: kho, role: {{ $role }}}
+      # A pod reads its keys only when it starts, so new ones make it outdated.
+      {{- $keys := list }}
+      {{- range $name, $value := (lookup "v1" "Secret" $.Release.Namespace "kho-keys").data }}
+      {{- if or (hasPrefix $role $name) (has $name (list "ca.crt" "backup.key")) }}{{ $keys = append $keys $value }}{{ end }}
+      {{- end }}
+      annotations: {kho/keys: {{ join " " $keys | sha256sum | quote }}}
     spec:
       {{- include "kho.pod" $ | nindent 6 }}
       {{- if $.Values.oneNodePerMachine }}
@@ -38,6 +46,7 @@ spec:
       {{- end }}
       volumes:
       - {name: copy, emptyDir: {}}
+      - {{ include "kho.authority" $ }}
       - {name: keys, secret: {secretName: kho-keys, defaultMode: 0440}}
       {{- if $.Values.restore.enabled }}
       initContainers:
@@ -53,6 +62,7 @@ spec:
         volumeMounts:
         {{- include "kho.mounts" $ | nindent 8 }}
         - {name: copy, mountPath: /var/lib/kho-copy}
+        - {{ include "kho.authorityMount" $ }}
       {{- end }}
       containers:
       - name: khod
@@ -74,7 +84,7 @@ spec:
         command: [kho-archive, send]
         env:
         {{- include "kho.store" $ | nindent 8 }}
-        volumeMounts: [{name: archive, mountPath: /var/backups/kho}]
+        volumeMounts: [{name: archive, mountPath: /var/backups/kho}, {{ include "kho.authorityMount" $ }}]
       # It puts the disclosure log back into a new volume. For a storage node, it takes backups and tests restoring.
       - name: keeper
         {{- include "kho.container" $ | nindent 8 }}
@@ -85,11 +95,43 @@ spec:
         volumeMounts:
         {{- include "kho.mounts" $ | nindent 8 }}
         - {name: copy, mountPath: /var/lib/kho-copy}
+        - {{ include "kho.authorityMount" $ }}
 ---
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata: {name: {{ $role }}}
 spec:
   maxUnavailable: 1
+  # A pod that does not work may always be replaced.
+  unhealthyPodEvictionPolicy: AlwaysAllow
   selector: {matchLabels: {app: kho, role: {{ $role }}}}
+{{- end }}
+{{- if .Values.restore.enabled }}
+---
+# Helm waits for this job, and prints its output if the restoration is refused.
+apiVersion: batch/v1
+kind: Job
+metadata:
+  name: restoration
+  annotations:
+    helm.sh/hook: post-install
+    helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
+    helm.sh/hook-output-log-policy: hook-failed
+spec:
+  backoffLimit: 0
+  template:
+    metadata: {labels: {app: kho, role: restoration}}
+    spec:
+      {{- include "kho.pod" . | nindent 6 }}
+      restartPolicy: Never
+      volumes: [{{ include "kho.authority" . }}]
+      containers:
+      - name: outcome
+        {{- include "kho.container" . | nindent 8 }}
+        command: [kho-setup, outcome]
+        env:
+        - {name: RESTORATION, value: {{ quote $restoration }}}
+        {{- include "kho.members" . | nindent 8 }}
+        {{- include "kho.store" . | nindent 8 }}
+        volumeMounts: [{{ include "kho.authorityMount" . }}]
 {{- end }}
