@@ -178,6 +178,7 @@ package final class DisclosureGate: @unchecked Sendable {
 
     /// Holds the frames from the offset `start` on until the lines of the ticket are durable.
     func hold(from start: Int, of outbox: Outbox, until ticket: UInt64) {
+        invariant(ticket <= openTicket, "a frame waits for a ticket that the gate has not given")
         // Frames that wait already may be earlier ones of the same scan, which this one must not pass.
         guard ticket > durableTicket || ticket > 0 && !outbox.held.isEmpty else { return }
         if outbox.held.isEmpty { holding.append(outbox) }
@@ -199,6 +200,7 @@ package final class DisclosureGate: @unchecked Sendable {
                 unsyncedBytes -= bytes
                 guard isDurable else { return logFailed() }
                 // The log has also written the lines of earlier tickets that had failed.
+                invariant(ticket > durableTicket, "ticket \(ticket) is durable after ticket \(durableTicket)")
                 durableTicket = ticket
                 release()
             }
@@ -225,6 +227,7 @@ package final class DisclosureGate: @unchecked Sendable {
     }
 
     private func release() {
+        invariant(durableTicket < openTicket, "lines are durable that the log has not got")
         let outboxes: [Outbox] = holding
         for outbox in outboxes { outbox.held.release(through: durableTicket, into: &outbox.frames.bytes) }
         holding.removeAll { $0.held.isEmpty }

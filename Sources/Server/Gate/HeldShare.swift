@@ -51,6 +51,7 @@ struct HeldShare: Sendable {
         due = shares.limit == nil ? .max : max(charged + 1, half.less(holder.before))
 
         func claim(_ wanted: UInt64, recalls: Bool = false) -> ShareClaims.Claim {
+            invariant(wanted >= used, "a claim gives back records that were disclosed")
             cap = min(cap, wanted - holder.before)
             due = 0
             return .init(account: holder.account, version: own.version, used: used, wanted: wanted, recalls: recalls)

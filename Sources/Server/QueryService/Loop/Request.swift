@@ -130,6 +130,9 @@ final class Request {
 
     /// The age that is allowed, for a read that does not ask for the newest state.
     var maxAgeMilliseconds: UInt32? { mustBeNewest ? nil : ageMilliseconds }
+
+    /// Whether it may have a turn without a barrier or a lease. A BIND may, so that open data needs no quorum.
+    var mayBeOlder: Bool { if case .bind = body { true } else { maxAgeMilliseconds != nil } }
 }
 
 extension Request.Body {

@@ -45,6 +45,7 @@ final class TurnScheduler {
     var isEmpty: Bool { short.isEmpty && long.isEmpty }
 
     func add(_ item: WorkItem, on ground: Request.Ground) {
+        invariant(ground != .older || item.request.mayBeOlder, "a linearizable request has neither barrier nor lease")
         if item.request.readsRecords { loop.replica.noteReader() }
         item.request.ground = ground
         item.request.turn = loop.turnMetrics.turns
@@ -55,6 +56,7 @@ final class TurnScheduler {
     ///
     /// - Parameter leaseRead: the lease, read after all ready requests came.
     func run(_ leaseRead: LeaseRead?, at began: MonotonicTime) -> Bool {
+        invariant(upcoming.isEmpty && server.postponed.isEmpty, "a turn has requests of another snapshot")
         loop.beginTurn(at: began, hasShortRequests: !short.isEmpty)
         // Before the snapshot is taken, so that it is no older.
         let older = Basis.older(
