@@ -1,5 +1,5 @@
 /// The methods of the administration port, by their names on the wire. `AdminCall` has the types of their requests and
-/// answers. The table is repeated in docs/internals/admin-protocol.md, and a test compares the two.
+/// answers.
 package enum AdminMethod: String, CaseIterable, Sendable {
     case nodeIdentify = "node.identify"
     case nodeStatus = "node.status"

@@ -1,7 +1,7 @@
 import Core
 
 /// The methods of STEWARD, by their names on the wire. The administration port carries the same ones in
-/// `StewardshipRequest`. The table is repeated in docs/internals/admin-protocol.md, and a test compares them.
+/// `StewardshipRequest`.
 package enum StewardMethod: RawRepresentable, CaseIterable, Hashable, Sendable {
     case catalogue, agreements, due, usage, annex, sharing, published, erasure, agency, preview
     /// The sums of the disclosure logs about an agency's datasets, and their lines about one record.

@@ -1,40 +1,10 @@
 import AdminWire
 import Core
-import Foundation
 import Testing
 
 @testable import Wire
 
 @Suite struct AdministrationTests {
-    @Test func theSpecificationListsEveryMethodWithItsProperties() throws {
-        let root = Vectors.folder.deletingLastPathComponent().deletingLastPathComponent()
-        let text = try String(
-            contentsOf: root.appendingPathComponent("docs/internals/admin-protocol.md"), encoding: .utf8)
-        let table = text.components(separatedBy: "\n").drop { !$0.hasPrefix("| method | changes |") }
-            .prefix { $0.hasPrefix("|") }.dropFirst(2)
-        let listed = table.map { row in
-            row.components(separatedBy: "|")[1...5].map { $0.trimmingCharacters(in: .whitespaces) }
-        }
-        let expected = AdminMethod.allCases.map { method -> [String] in
-            let properties = [method.changes, method.needsLeader, method.isRepeatable, method.isAudited]
-            return ["`\(method.rawValue)`"] + properties.map { $0 ? "yes" : "" }
-        }
-        #expect(listed.map(\.first) == expected.map(\.first))
-        for (row, method) in zip(listed, expected) { #expect(row == method) }
-    }
-
-    @Test func theSpecificationListsEveryStewardMethod() throws {
-        let root = Vectors.folder.deletingLastPathComponent().deletingLastPathComponent()
-        let text = try String(
-            contentsOf: root.appendingPathComponent("docs/internals/admin-protocol.md"), encoding: .utf8)
-        let table = text.components(separatedBy: "\n").drop { !$0.hasPrefix("| steward method |") }
-            .prefix { $0.hasPrefix("|") }.dropFirst(2)
-        let listed = table.map { row in
-            row.components(separatedBy: "|")[1...2].map { $0.trimmingCharacters(in: .whitespaces) }
-        }
-        #expect(listed == StewardMethod.allCases.map { ["`\($0.rawValue)`", $0.changes ? "yes" : ""] })
-    }
-
     /// Names, order, and null against absent are those of release 0.8.0.
     @Test(arguments: AdminMethod.allCases)
     func requestsAndAnswersKeepTheirBytes(_ method: AdminMethod) throws {
