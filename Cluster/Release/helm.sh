@@ -74,28 +74,20 @@ TEXT
     say "health says serving, restorable and accountable"
     patience=400 until_done is_healthy "$terminal"
 
-    say "an upgrade with a wrong image stops one node, and one that finds a voter down stops none"
-    ! KHO_PATIENCE=20 kho/upgrade --values values.yaml --set image=localhost/kho:wrong >"$work/last" 2>&1 ||
+    say "an upgrade stops no node with a wrong image, or while a voter is down"
+    before=$(kubectl get pods storage-{1,2} query-{0,1} -o 'jsonpath={.items[*].metadata.uid}')
+    ! KHO_PATIENCE=10 kho/upgrade --values values.yaml --set image=localhost/kho:wrong >"$work/last" 2>&1 ||
         failed "the wrong image is taken"
-    said 'in vain until query-0 is ready again'
-    follow 'Upgrade the chart'
-    before=$(kubectl get pods storage-{1,2} -o 'jsonpath={.items[*].metadata.uid}')
-    expect kubectl cordon node
+    said 'in vain until the job'
+    # The pod comes back with that image.
     expect kubectl delete pod storage-0
+    # This image exists, but no machine has so much memory, so storage-0 stays down.
     sed -i "s/^image: .*/&-next/" values.yaml
-    ! KHO_PATIENCE=20 kho/upgrade --values values.yaml >"$work/last" 2>&1 || failed "the upgrade goes on"
+    ! KHO_PATIENCE=20 kho/upgrade --values values.yaml --set resources.requests.memory=900Gi >"$work/last" 2>&1 ||
+        failed "the upgrade goes on"
     said 'in vain until storage-0 is ready again'
-    # Now storage-0 is not outdated, and only the guards hold the others.
-    expect kubectl uncordon node
-    until_done kubectl exec deploy/admin -- kho cluster verify --quick
-    until_done kubectl rollout status deployment
-    expect kubectl cordon node
-    expect kubectl delete pod storage-0
-    ! KHO_PATIENCE=20 kho/upgrade --values values.yaml >"$work/last" 2>&1 || failed "the upgrade goes on"
-    said 'in vain until all nodes work'
-    [ "$(kubectl get pods storage-{1,2} -o 'jsonpath={.items[*].metadata.uid}')" = "$before" ] ||
-        failed "a second voter was stopped"
-    expect kubectl uncordon node
+    [ "$(kubectl get pods storage-{1,2} query-{0,1} -o 'jsonpath={.items[*].metadata.uid}')" = "$before" ] ||
+        failed "a second node was stopped"
 
     say "a rolling upgrade and a renewal of the certificates fail no call"
     begin_load 0

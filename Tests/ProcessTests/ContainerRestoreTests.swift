@@ -92,6 +92,8 @@ extension ProcessTests {
         for words in [volumes.restore, ["outcome"], volumes.restore] {
             let result = try volumes.run(words, as: "second")
             #expect(result.status == 0, "\(result.errors)")
+            // As if the pod was killed after the renaming.
+            unlink(volumes.node.folder + "/restoration")
         }
         #expect(Files.names(in: volumes.node.folder).count { $0.hasPrefix("data.2") } == 1)
     }

@@ -57,6 +57,15 @@ import Testing
         #expect(throws: CommandError.self) { try StoreCopy(of: store, on: store.disk).fetch(part, to: "/copy") }
     }
 
+    @Test func filesThatAllVanishHaveNotExpired() throws {
+        let store = try store(seed: 1)
+        // After two listings of the clusters, and two of the node's files.
+        store.emptyFrom = store.calls + 5
+        #expect(throws: CommandError.self) {
+            try StoreCopy(of: store, on: store.disk).fetch(.logs(node: "q1"), to: "/copy")
+        }
+    }
+
     @Test func aDrillCopiesNoSkippedDayAndNoOldBackup() throws {
         let store = try store(seed: 1)
         _ = try store.disk.makeFolder("/archive")

@@ -19,6 +19,8 @@ final class UnreliableStore: RemoteStore {
     var refused: String?
     /// Pieces whose paths begin so may expire.
     var expiring: String = "?"
+    /// From this call on it answers as if it had no file.
+    var emptyFrom: Int = .max
     /// Called before a file gets its bytes.
     var willStore: (String, [UInt8]) -> Void = { _, _ in }
 
@@ -144,6 +146,7 @@ final class UnreliableStore: RemoteStore {
     private func call(_ effect: () -> Void) throws(CommandError) {
         guard !hasKilled, !disk.isKilled else { throw failure("killed", at: "") }
         calls += 1
+        if calls >= emptyFrom { files = [:] }
         if isUnlucky(), let path = files.keys.filter({ $0.hasPrefix(expiring) && !unsynced.contains($0) }).min() {
             expired[path, default: []].append(files.removeValue(forKey: path)?.bytes ?? [])
         }

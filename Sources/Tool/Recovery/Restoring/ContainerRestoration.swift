@@ -15,6 +15,8 @@ package struct ContainerRestoration {
 
     /// A cluster with a leader adds a piece well within this time.
     package var quietSeconds: UInt64 = 90
+    /// The text of a file `restoration` that arrives with the first directory's new data.
+    package var note: String?
     private let store: any RemoteStore
     private let directories: DataDirectories
     private let copy: String
@@ -68,7 +70,9 @@ package struct ContainerRestoration {
             StandardStreams.note("waiting until the archive has not grown for \(quietSeconds) s")
             try await Task.sleep(until: quiet)
             // The bucket may have expired old pieces meanwhile.
-            guard copied.isSuperset(of: try copier.files(below: "pieces")) else {
+            let pieces = try copier.files(below: "pieces")
+            guard !pieces.isEmpty else { throw store.emptyListing(of: "pieces") }
+            guard copied.isSuperset(of: pieces) else {
                 throw CommandError.configuration(
                     "the archive in \(store.address) still grows, so nothing was restored",
                     remedy: "stop the old cluster, wherever it runs, and repeat the command")
@@ -84,6 +88,12 @@ package struct ContainerRestoration {
 
     /// Sets the old data aside. Without `restore` before, all directories begin empty.
     package func replaceData() throws(CommandError) {
+        if let note {
+            do throws(FileError) {
+                try FileAccess.makeFolders(directories.prepared)
+                try FileAccess.replace(directories.prepared + "/restoration", Array(note.utf8))
+            } catch { throw .file(error) }
+        }
         for path in try directories.replace(for: purpose, at: WallClock.now()) {
             StandardStreams.warn("the old data is in \(path), and is deleted after six days")
         }

@@ -76,6 +76,9 @@ extension RemoteStore {
         return all
     }
 
+    /// The error for a listing that has lost all the files of an earlier one.
+    func emptyListing(of path: String) -> CommandError { failure("two listings differ", at: path) }
+
     /// - Parameter details: the store's own words.
     package func failure(_ message: Message, at path: String, details: [Message] = []) -> CommandError {
         let remedy: Message =

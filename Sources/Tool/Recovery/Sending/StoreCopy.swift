@@ -5,7 +5,8 @@ import Glibc
 /// Copies files of the off-site store to a directory, where the store cannot be mounted. All methods block.
 ///
 /// A restoration cannot tell a copy that lacks files from a store with less history. So a file is wanted if either of
-/// two listings has it, and a wanted file that has not arrived is a failure unless two later listings show it gone.
+/// two listings has it, and a wanted file that has not arrived is a failure unless two later listings show it gone,
+/// and still show others.
 package struct StoreCopy {
     /// What `fetch` copies.
     package enum Part: Equatable, Sendable {
@@ -150,12 +151,14 @@ package struct StoreCopy {
                 missing.insert(path)
             }
             if failure == nil, missing.isEmpty { return wanted }
-            let expired = missing.subtracting(try list())
+            let listed = Set(try list())
+            guard !listed.isDisjoint(with: wanted) else { throw failure ?? store.emptyListing(of: wanted[0]) }
+            let expired = missing.subtracting(listed)
             wanted.removeAll(where: expired.contains)
             if failure == nil, missing == expired { return wanted }
             failure = failure ?? store.failure("the file has not arrived", at: missing.subtracting(expired).min() ?? "")
         }
-        if let failure, !wanted.isEmpty { throw failure }
+        if let failure { throw failure }
         return wanted
     }
 

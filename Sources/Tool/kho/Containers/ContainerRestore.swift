@@ -38,6 +38,7 @@ extension ContainerCommand {
                 from: store, by: try setting("KHO_ARCHIVE_COPY") + "/store",
                 into: try DataDirectories([node.data] + others), purpose: ([pods ?? ""] + options).description)
             restoration.quietSeconds = quietSeconds ?? restoration.quietSeconds
+            restoration.note = pods
             if let pods { return try await runInPod(restoration, named: pods, of: node, with: store) }
             guard try !restoration.resume() else { return }
             try restoration.waitForOutboxes(in: archives)
@@ -73,7 +74,7 @@ extension ContainerCommand {
             guard (try? FileAccess.text(done)) != name + "\n" else { return }
             let (notes, storage) = (RestorationNotes(of: name, in: store), Members().storage)
             let isFirst = node.name == storage.first
-            if try !restoration.resume() {
+            if try !restoration.resume(), (try? FileAccess.text(node.data + "/restoration")) != name {
                 // The pod's sender has not started, and the outbox may have the old cluster's last erasures.
                 if let folder = node.archive?.folder {
                     try ArchiveCommand.Send.empty(ArchiveFolder(folder), into: store)
