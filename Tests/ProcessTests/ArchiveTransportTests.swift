@@ -169,10 +169,11 @@ extension ProcessTests {
     }
 
     @Test(.enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"))
-    func aCopyOfTheStoreHasItsNameOnlyWhileItIsComplete() throws {
+    func aCopyOfTheStoreIsReplacedOnlyByACompleteOne() throws {
         let folder = try TemporaryFolder(prefix: "kho-copy")
         defer { folder.remove() }
-        let (far, copy) = (folder.path + "/far", folder.path + "/copy")
+        let copy = folder.path + "/copy"
+        var far = folder.path + "/far"
         func fetch(to path: String) throws -> Int32 {
             let settings = ["KHO_ARCHIVE_TO": ":local:" + far, "PATH": Self.searchPath]
             return try ChildProcess.run(Self.transport, ["fetch", path], environment: settings).status
@@ -188,7 +189,11 @@ extension ProcessTests {
         #expect(try fetch(to: copy) == 78)
         FileAccess.removeTree(far)
         #expect(try fetch(to: copy) == 69)
-        #expect(!Files.exists(copy))
+        for name in ["/ends/n1", "/pieces/1-2.piece"] { #expect(try Files.text(copy + name) == "later") }
+        try FileAccess.makeFolders(copy + "2.part/mine")
+        #expect(try fetch(to: copy + "2") == 64)
+        far += "-other"
+        #expect(try fetch(to: copy) == 64)
     }
 
     /// rclone reads a file whose HEAD request fails as empty, and ends with 0. A stand-in does that for each file.

@@ -28,13 +28,17 @@ extension ProcessTests {
         func run(
             _ words: [String], as name: String? = nil, under tracer: [String] = []
         ) throws -> CommandResult {
+            let all = tracer + [site.small.cluster.kho, "node", "container"] + words
+            return try ChildProcess.run("/usr/bin/env", all, environment: settings(of: name))
+        }
+
+        func settings(of name: String?) -> [String: String] {
             var settings = [
                 "KHO_ARCHIVE_TO": site.archive.folder, "KHO_ARCHIVE_COPY": root + "/copy", "STORAGE": node.name,
                 "PATH": ProcessTests.searchPath,
             ]
             settings["RESTORATION"] = name
-            let all = tracer + [site.small.cluster.kho, "node", "container"] + words
-            return try ChildProcess.run("/usr/bin/env", all, environment: settings)
+            return settings
         }
 
         var restore: [String] {
@@ -71,6 +75,7 @@ extension ProcessTests {
         #expect(try volumes.run(volumes.restore, under: tracer(volumes.second, "signal=KILL")).status != 0)
         let khod = try ChildProcess.run(try BuiltPrograms.folder + "/khod", ["--config", volumes.node.configuration])
         #expect(khod.status == 75 && khod.errors.contains("has not finished to replace"), "\(khod.errors)")
+        #expect(try volumes.run(volumes.restore + ["--dry-run"]).status == 64)
         let restored = try FileAccess.bytes(data + "/identity")
         let finished = try volumes.run(volumes.restore)
         #expect(finished.status == 0 && finished.errors.contains("is finished"), "\(finished.errors)")
@@ -96,6 +101,22 @@ extension ProcessTests {
             unlink(volumes.node.folder + "/restoration")
         }
         #expect(Files.names(in: volumes.node.folder).count { $0.hasPrefix("data.2") } == 1)
+    }
+
+    @Test(.enabled(if: Files.exists("/usr/bin/rclone"), "rclone is not installed"))
+    func whileARestorationWaitsNoNodeStartsAndASignalKeepsTheOldData() async throws {
+        let volumes = try Volumes()
+        defer { volumes.site.small.end() }
+        let (cluster, log) = (volumes.site.small.cluster, volumes.root + "/restore.log")
+        let words = ["node", "container"] + volumes.restore.map { $0 == "0" ? "600" : $0 }
+        let restore = try ChildProcess(cluster.kho, words, environment: volumes.settings(of: nil), errors: log)
+        defer { restore.destroy() }
+        try await wait(for: "the wait", seconds: 120) { try Files.text(log).contains("has not grown") }
+        let khod = try ChildProcess.run(try BuiltPrograms.folder + "/khod", ["--config", volumes.node.configuration])
+        #expect(khod.status == 75, "\(khod.errors)")
+        restore.signal(SIGINT)
+        #expect(restore.wait(atMostMilliseconds: 30_000) == 130)
+        #expect(try FileAccess.bytes(volumes.site.data + "/identity") == volumes.identity)
     }
 
     @Test func aRestorationOverOldDataSetsItAsideOnlyWhenItHasSucceeded() throws {

@@ -16,12 +16,16 @@ package final class CommandStage: Sendable {
 
     private let state = Mutex(State())
 
+    /// The signals that stages take. Dispatch installs its handler only for the first source, so they are ignored once.
+    private static let signals: [Int32] = [SIGINT, SIGTERM, SIGHUP, SIGQUIT].filter { number in
+        let before = signal(number, SIG_IGN)
+        // Under nohup a hangup ends nothing.
+        return number != SIGHUP || unsafeBitCast(before, to: Int.self) != unsafeBitCast(SIG_IGN, to: Int.self)
+    }
+
     /// Takes Ctrl-C and its like from now on.
     package init() {
-        for number in [SIGINT, SIGTERM, SIGHUP, SIGQUIT] {
-            let before = signal(number, SIG_IGN)
-            // Under nohup a hangup ends nothing.
-            if number == SIGHUP, unsafeBitCast(before, to: Int.self) == unsafeBitCast(SIG_IGN, to: Int.self) { continue }
+        for number in Self.signals {
             let source = DispatchSource.makeSignalSource(signal: number, queue: .global())
             // That the handler holds its source keeps it alive as long as the process.
             source.setEventHandler { [self] in

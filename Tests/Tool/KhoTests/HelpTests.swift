@@ -31,7 +31,9 @@ import Testing
             command: path.joined(separator: " "), hasAbstract: !command.configuration.abstract.isEmpty,
             text: Kho.helpMessage(for: command, includeHidden: true, columns: HelpPage.unwrapped))
         // Those that only Kho's scripts run have no help.
-        let below = command.configuration.subcommands.filter { $0.configuration.shouldDisplay || !$0.configuration.abstract.isEmpty }
+        let below = command.configuration.subcommands.filter {
+            $0.configuration.shouldDisplay || !$0.configuration.abstract.isEmpty
+        }
         return [page] + below.flatMap { pages(of: $0, path: path + [$0._commandName]) }
     }
 

@@ -5,8 +5,8 @@ import Localization
 
 /// `kho-restore`: restores the store's archive to the first node of a cluster of containers, and empties the others.
 ///
-/// The old cluster may have its last erasures in an outbox, or may still run elsewhere. So it waits for the outboxes
-/// first, and replaces nothing unless the archive has stayed as it was copied. All methods but `restore` block.
+/// The old cluster may have its last erasures in an outbox, or may still run elsewhere. So it keeps the nodes from
+/// starting, waits for the outboxes, and replaces nothing unless the archive has stayed as it was copied. It blocks.
 package struct ContainerRestoration {
     /// Runs `kho node restore` on a copy of the store, into `DataDirectories.prepared`.
     package typealias Restore = (_ copy: String) async throws -> Void
@@ -33,16 +33,21 @@ package struct ContainerRestoration {
     }
 
     /// Finishes an interrupted restoration. True if that was this one, so that nothing is left to do.
-    package func resume() throws(CommandError) -> Bool {
+    package func resume(isDryRun: Bool) throws(CommandError) -> Bool {
+        guard !isDryRun || !directories.isInterrupted else {
+            throw .usage(
+                "an interrupted restoration must be finished first", remedy: "repeat the command that restores")
+        }
         guard let finished = try directories.resume() else { return false }
         StandardStreams.note("the interrupted restoration is finished")
         return finished == purpose
     }
 
     /// Waits until the senders have stored the pieces of the archive folders in this one.
-    package func waitForOutboxes(in parent: String) throws(CommandError) {
+    private func waitForOutboxes(in parent: String) throws(CommandError) {
         let top = SenderFolder(path: parent, disk: SystemDisk.shared)
         let end = MonotonicTime.now().adding(milliseconds: Self.outboxSecondsMax * 1_000)
+        var isTold = false
         for node in try top.names(in: "") where node != "lost+found" {
             while let unsent = try top.paths(below: node + "/outbox/pieces", depth: 4).first {
                 guard MonotonicTime.now() < end else {
@@ -50,14 +55,20 @@ package struct ContainerRestoration {
                         8003, "the store lacks \(parent + "/" + unsent)",
                         remedy: "read the senders' logs, and repeat the command", status: .unreachable)
                 }
+                if !exchange(&isTold, with: true) {
+                    StandardStreams.note("waiting for the senders to empty the outboxes")
+                }
                 sleep(1)
             }
         }
     }
 
     /// Restores, and puts the data in place. Returns false after a dry run.
-    package func restore(isDryRun: Bool, by restore: Restore) async throws -> Bool {
-        if !isDryRun { try directories.checkReplaceable() }
+    ///
+    /// - Parameter archives: the folder with the nodes' archive folders, if senders run beside this process.
+    package func restore(isDryRun: Bool, archives: String?, by restore: Restore) async throws -> Bool {
+        if !isDryRun { try directories.lockOutNodes() }
+        if let archives { try waitForOutboxes(in: archives) }
         StandardStreams.note("copying \(store.address)")
         let copier = StoreCopy(of: store)
         let copied = Set(try copier.fetch(.history, to: copy))
@@ -67,7 +78,8 @@ package struct ContainerRestoration {
             try FileAccess.makeFolders(directories.prepared)
             try await restore(copy)
             guard !isDryRun else { return try directories.resume() != nil }
-            StandardStreams.note("waiting until the archive has not grown for \(quietSeconds) s")
+            StandardStreams.note(
+                "waiting until the archive has not grown for \(quietSeconds) s; until then, Ctrl-C keeps the old data")
             try await Task.sleep(until: quiet)
             // The bucket may have expired old pieces meanwhile.
             let pieces = try copier.files(below: "pieces")
@@ -83,6 +95,7 @@ package struct ContainerRestoration {
         }
         FileAccess.removeTree(copy)
         try replaceData()
+        StandardStreams.note("the restored data is in place: start the nodes")
         return true
     }
 

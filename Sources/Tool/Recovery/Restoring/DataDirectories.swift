@@ -16,8 +16,8 @@ import Records
 ///
 /// So a node can start on old data only before the decision, and on new data only when no old data is in place.
 /// `resume` undoes steps 1 and 2 before the decision, and does steps 3 and 4 after it. Neither deletes a node's data.
-/// A value locks the folders above the directories. All methods block.
-package struct DataDirectories {
+/// It locks the folders above the directories while it lives. Owned by one task; all methods block.
+package final class DataDirectories {
     /// No erasure reaches data that was set aside, and the answer to an erasure promises seven days.
     private static let keptMilliseconds: Int64 = 6 * 86_400_000
     private static let audit: String = "audit.jsonl"
@@ -26,6 +26,8 @@ package struct DataDirectories {
     private let disk: any LinkingDisk
     /// The folder above each directory.
     private let folders: [any OpenFolder]
+    /// By directory, the lock that a running node would have.
+    private var locks: [String: FileLock] = [:]
 
     /// Where the caller puts the first directory's new data.
     package var prepared: String { paths[0] + ".new" }
@@ -48,11 +50,12 @@ package struct DataDirectories {
         self.folders = folders
     }
 
-    /// Throws if a node runs on one of them, or if one cannot be renamed because it is a mount point.
-    package func checkReplaceable() throws(CommandError) { _ = try lockOutNodes() }
+    /// Whether a replacement is decided, and not finished.
+    package var isInterrupted: Bool { (try? disk.exists(DataDirectory.hold(on: paths[0]))) == true }
 
-    private func lockOutNodes() throws(CommandError) -> [FileLock] {
-        var locks: [FileLock] = []
+    /// From now on no node can start on the old data, whose later writes and erasures the new data would lack. Throws if a
+    /// node runs, or if a directory cannot be renamed because it is a mount point.
+    package func lockOutNodes() throws(CommandError) {
         for path in paths where FileAccess.exists(path) {
             var (own, above) = (stat(), stat())
             if stat(path, &own) == 0, stat(DataDirectory.folder(above: path), &above) == 0, own.st_dev != above.st_dev {
@@ -60,13 +63,12 @@ package struct DataDirectories {
                     "\(path) is a disk of its own, so it cannot be set aside", remedy: "mount the disk one level higher"
                 )
             }
-            guard FileAccess.exists(path + "/lock") else { continue }
-            do throws(FileLock.Failure) { locks.append(try FileLock(path + "/lock")) } catch {
+            guard locks[path] == nil, FileAccess.exists(path + "/lock") else { continue }
+            do throws(FileLock.Failure) { locks[path] = try FileLock(path + "/lock") } catch {
                 guard case .taken = error else { continue }
                 throw .configuration("a node still runs on \(path)", remedy: "stop all nodes, and repeat the command")
             }
         }
-        return locks
     }
 
     /// Brings an interrupted replacement to its end or back to its beginning, and removes what was prepared in vain.
@@ -88,6 +90,7 @@ package struct DataDirectories {
             // An empty mark is that of a directory which is not the first, so the decision is in another place.
             guard let end = decision.firstIndex(of: " ") else { throw DiskError("read", mark, EBUSY) }
             try rename(to: String(decision[..<end]))
+            locks = [:]
             try release()
             return String(decision[end...].dropFirst())
         } catch { throw CommandError(disk: error, remedy: "correct this, and repeat the command") }
@@ -115,8 +118,7 @@ package struct DataDirectories {
                 for path in paths.dropFirst() { _ = try disk.open(DataDirectory.hold(on: path), .replace) }
                 for folder in folders { try folder.sync() }
             } catch { throw CommandError(disk: error, remedy: "correct this, and repeat the command") }
-            let locks = try lockOutNodes()
-            defer { withExtendedLifetime(locks) {} }
+            try lockOutNodes()
             try decide(stamp + " " + purpose)
         } catch {
             _ = try? resume()

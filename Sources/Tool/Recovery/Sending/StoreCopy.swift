@@ -1,3 +1,4 @@
+import Archive
 import Console
 import Core
 import Glibc
@@ -17,37 +18,35 @@ package struct StoreCopy {
         case logs(node: String)
     }
 
-    /// An empty file in each complete copy.
+    /// A file in each copy, with the store's address.
     private static let mark: String = ".fetched"
     /// A file that expires during its download fails one attempt.
     private static let attempts: Int = 3
 
     private let store: any RemoteStore
-    private let disk: any Disk
+    private let disk: any LinkingDisk
 
-    package init(of store: any RemoteStore, on disk: any Disk = SystemDisk.shared) {
+    package init(of store: any RemoteStore, on disk: any LinkingDisk = SystemDisk.shared) {
         self.store = store
         self.disk = disk
     }
 
-    /// Makes the directory, or brings an earlier copy up to date. Until it is complete, its name ends with `.part`.
+    /// Makes the directory, or replaces an earlier copy. The new one is in `DIRECTORY.part` until it is complete.
     ///
     /// - Returns: the paths of the copied files.
     @discardableResult
     package func fetch(_ part: Part, to directory: String) throws(CommandError) -> [String] {
         let unfinished = directory + ".part"
-        if try onDisk({ () throws(DiskError) in try disk.exists(directory) }) {
-            guard try onDisk({ () throws(DiskError) in try disk.exists(directory + "/" + Self.mark) }) else {
-                throw .usage("\(directory) exists, and is no copy of the store", remedy: "name a new directory")
-            }
-            try onDisk { () throws(DiskError) in
-                try disk.removeTree(unfinished)
-                try disk.rename(directory, to: unfinished)
-            }
-        }
+        // The other parts go to directories of Kho's own.
+        for path in [directory, unfinished] where part == .all { try checkIsCopy(path) }
         try onDisk { () throws(DiskError) in
             _ = try disk.makeFolder(unfinished)
+            try disk.open(unfinished + "/" + Self.mark, .replace).write(Array(store.address.utf8), at: 0)
             try disk.removeTree(unfinished + "/ends")
+        }
+        // The store replaces the files of `ends` and `last`, and rclone would write into the earlier copy's.
+        for name in (try? disk.names(in: directory)) ?? [] where !["ends", "last", Self.mark].contains(name) {
+            link(directory + "/" + name, as: unfinished + "/" + name)
         }
         var copied: [String] = []
         if case .logs(let node) = part {
@@ -67,11 +66,35 @@ package struct StoreCopy {
             }
         }
         try onDisk { () throws(DiskError) in
-            try prune(unfinished, below: "", keeping: Set(copied))
-            _ = try disk.open(unfinished + "/" + Self.mark, .replace)
+            try prune(unfinished, below: "", keeping: Set(copied + [Self.mark]))
+            // A half-deleted copy must not have the name of a complete one.
+            let earlier = unfinished + "-earlier"
+            try disk.removeTree(earlier)
+            if try disk.exists(directory) { try disk.rename(directory, to: earlier) }
             try disk.rename(unfinished, to: directory)
+            try disk.removeTree(earlier)
         }
         return copied
+    }
+
+    /// Throws unless the directory is missing, empty, or a copy of this store.
+    private func checkIsCopy(_ path: String) throws(CommandError) {
+        let isCopy = try onDisk { () throws(DiskError) in
+            guard try disk.exists(path), try !disk.names(in: path).isEmpty else { return true }
+            guard try disk.exists(path + "/" + Self.mark) else { return false }
+            let mark = try disk.open(path + "/" + Self.mark, .read)
+            return try [[], Array(store.address.utf8)].contains(mark.read(mark.size(), at: 0))
+        }
+        guard isCopy else {
+            throw .usage("\(path) exists, and is no copy of the store", remedy: "name a new directory")
+        }
+    }
+
+    /// Spares downloads by hard links. What cannot be linked is downloaded again.
+    private func link(_ path: String, as new: String) {
+        guard let names = try? disk.names(in: path) else { return (try? disk.link(path, as: new)) ?? () }
+        _ = try? disk.makeFolder(new)
+        for name in names { link(path + "/" + name, as: new + "/" + name) }
     }
 
     // MARK: For a drill
@@ -145,7 +168,10 @@ package struct StoreCopy {
         var failure: CommandError?
         for _ in 0..<Self.attempts where !wanted.isEmpty {
             failure = nil
-            do throws(CommandError) { try store.download(wanted, to: directory) } catch { failure = error }
+            do throws(CommandError) { try store.download(wanted, to: directory) } catch {
+                failure = error
+                failure?.remedy = "check the store, and the free space in \(directory)"
+            }
             var missing: Set<String> = []
             for path in wanted where try !onDisk({ () throws(DiskError) in try disk.exists(directory + "/" + path) }) {
                 missing.insert(path)

@@ -59,8 +59,9 @@ extension NodeCommand {
             }
             let directories = try DataDirectories([configuration.data])
             try directories.resume()
+            defer { withExtendedLifetime(directories) {} }
             guard FileAccess.exists(configuration.data + "/state") else { return try await restore(configuration) }
-            try directories.checkReplaceable()
+            if !options.dryRun { try directories.lockOutNodes() }
             var staged = self
             staged.replace = false
             staged.beside = true
@@ -71,7 +72,9 @@ extension NodeCommand {
             if !options.dryRun { try directories.replace(for: "restore", at: WallClock.now()) }
         }
 
-        private static func trimmed(_ path: String) -> String { path.hasSuffix("/") ? trimmed(String(path.dropLast())) : path }
+        private static func trimmed(_ path: String) -> String {
+            path.hasSuffix("/") ? trimmed(String(path.dropLast())) : path
+        }
 
         /// The directory in which the node will find its data.
         func finalData(_ configuration: NodeConfiguration) -> String {

@@ -27,11 +27,9 @@ extension ContainerCommand {
         var options: [String] = []
 
         func run() async throws {
-            let (programs, stage) = CapturedPrograms.endingOnSignal()
-            defer { stage.yieldToSignal() }
             setenv("KHO_IN_DEPLOY", "1", 1)
             let node = try NodeConfiguration.loadForCommand(config)
-            let store = try RcloneStore(by: programs)
+            let store = try RcloneStore(by: CapturedPrograms())
             let pods = words(of: "RESTORATION").first
             let others = pods == nil ? try otherDirectories() : []
             var restoration = ContainerRestoration(
@@ -40,9 +38,8 @@ extension ContainerCommand {
             restoration.quietSeconds = quietSeconds ?? restoration.quietSeconds
             restoration.note = pods
             if let pods { return try await runInPod(restoration, named: pods, of: node, with: store) }
-            guard try !restoration.resume() else { return }
-            try restoration.waitForOutboxes(in: archives)
-            _ = try await restore(node, by: restoration)
+            guard try !restoration.resume(isDryRun: command(for: node).options.dryRun) else { return }
+            _ = try await restore(node, by: restoration, archives: archives)
         }
 
         private func otherDirectories() throws(CommandError) -> [String] {
@@ -53,15 +50,19 @@ extension ContainerCommand {
             }
         }
 
-        /// False after a dry run.
-        private func restore(_ node: NodeConfiguration, by restoration: ContainerRestoration) async throws -> Bool {
-            let words = ["--backup-key", node.backupKey ?? "", "--config", config, "--beside"] + options
-            var command: NodeCommand.Restore
-            do { command = try NodeCommand.Restore.parse(["copy"] + words) } catch {
-                throw CommandError.usage(
-                    .relayed(NodeCommand.Restore.message(for: error)), remedy: "kho node restore --help")
+        private func command(for node: NodeConfiguration) throws(CommandError) -> NodeCommand.Restore {
+            let words = ["copy", "--backup-key", node.backupKey ?? "", "--config", config, "--beside"] + options
+            do { return try NodeCommand.Restore.parse(words) } catch {
+                throw .usage(.relayed(NodeCommand.Restore.message(for: error)), remedy: "kho-restore --help")
             }
-            return try await restoration.restore(isDryRun: command.options.dryRun) { copy in
+        }
+
+        /// False after a dry run.
+        private func restore(
+            _ node: NodeConfiguration, by restoration: ContainerRestoration, archives: String? = nil
+        ) async throws -> Bool {
+            var command = try command(for: node)
+            return try await restoration.restore(isDryRun: command.options.dryRun, archives: archives) { copy in
                 command.sealed.file = copy
                 try await command.run()
             }
@@ -74,7 +75,7 @@ extension ContainerCommand {
             guard (try? FileAccess.text(done)) != name + "\n" else { return }
             let (notes, storage) = (RestorationNotes(of: name, in: store), Members().storage)
             let isFirst = node.name == storage.first
-            if try !restoration.resume(), (try? FileAccess.text(node.data + "/restoration")) != name {
+            if try !restoration.resume(isDryRun: false), (try? FileAccess.text(node.data + "/restoration")) != name {
                 // The pod's sender has not started, and the outbox may have the old cluster's last erasures.
                 if let folder = node.archive?.folder {
                     try ArchiveCommand.Send.empty(ArchiveFolder(folder), into: store)

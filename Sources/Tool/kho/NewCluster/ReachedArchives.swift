@@ -164,7 +164,8 @@ struct ReachedArchives {
 
     /// The source's cluster and those that may have replaced it, the newest last.
     private var succession: [ClusterID] {
-        [source.cluster] + account.histories.filter { $0.branch?.isSuccessor == true }.map(\.cluster.id)
+        [source.cluster]
+            + account.histories.compactMap(\.branch).filter { $0.isSuccessor && !$0.isStranger }.map(\.cluster.id)
     }
 
     // MARK: Telling
@@ -194,6 +195,7 @@ struct ReachedArchives {
         guard let best, let key else { return }
         let folder = best.inventory.folder
         StandardStreams.warn("\(folder) has an archive of this cluster that ends later, with \(best.end.phrase)")
+        guard NewClusterOptions.advisesNextSteps else { return }
         StandardStreams.note("to keep its writes too, restore it instead:")
         if case .node = source.kind {
             let move: Message = "mv \(shell: data) \(shell: data + ".old")"
