@@ -120,6 +120,9 @@ TEXT
     volumes 2
     follow 'Replace a lost volume or machine'
     until_done administer cluster verify
+    # The last lines of its disclosure log may not have reached the store.
+    until_done kubectl exec storage-2 -c keeper -- test -e logs-put-back
+    administer disclosure record-loss --reason 'The machine was lost' --yes </dev/null || true
 
     say "the claims grow, and no node stops"
     before=$(kubectl get pods -l 'role in (storage,query)' -o 'jsonpath={.items[*].metadata.uid}')
