@@ -54,9 +54,9 @@ import Testing
             }
             let known = command.arguments ?? []
             let flags = Set(known.flatMap(\.flags))
-            // CHANGELOG.md declares that `--key` no longer names a file or columns, and that `--keep-changes` is gone.
+            // CHANGELOG.md declares that `--key` no longer names a file or columns, and that the other two are gone.
             let missing = arguments.filter {
-                $0.hasPrefix("-") && !flags.contains($0) && !["--key", "--keep-changes"].contains($0)
+                $0.hasPrefix("-") && !flags.contains($0) && !["--key", "--keep-changes", "--fill-with"].contains($0)
             }
             #expect(missing.isEmpty, "\(path) does not know \(missing)")
             let demanded = known.filter {
